@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects votes and delivers decisions. A participant that has never registered is taken to be a stub, which votes
+ * Collects votes and delivers decisions. In a test, a participant that has never registered is taken to be a stub, which votes
  * prepared and acknowledges every decision. Thread-safe.
  */
 final class Dispatcher {
@@ -57,7 +57,7 @@ final class Dispatcher {
     }
 
     private boolean isStub(Branch branch) {
-        return !leases.participants().contains(branch.participant());
+        return leases.isStub(branch.participant());
     }
 
     private boolean isUnreachable(Branch branch) {

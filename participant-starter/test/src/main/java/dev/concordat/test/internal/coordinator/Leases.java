@@ -20,10 +20,12 @@ final class Leases {
     private static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
 
     private final String cluster;
+    private final boolean acceptsStubs;
     private final Map<String, Map<String, LeaseView>> participants = new ConcurrentHashMap<>();
     private final Map<String, Boolean> consentByChannel = new ConcurrentHashMap<>();
 
-    Leases(String cluster) {
+    Leases(String cluster, boolean acceptsStubs) {
+        this.acceptsStubs = acceptsStubs;
         this.cluster = cluster;
     }
 
@@ -54,6 +56,10 @@ final class Leases {
     /** Returns every participant that has ever registered. */
     Set<String> participants() {
         return new TreeSet<>(participants.keySet());
+    }
+
+    boolean isStub(String participant) {
+        return acceptsStubs && !participants.containsKey(participant);
     }
 
     List<LeaseView> live(String participant) {

@@ -25,7 +25,9 @@ final class Locks {
 
     private final Transactions transactions;
     private final Map<String, LockView> locks = new HashMap<>();
-    private long tokens;
+
+    /** Derived from the time, like a real coordinator's, because a database keeps the tokens of earlier coordinators. */
+    private long tokens = System.currentTimeMillis() << 11;
 
     Locks(Transactions transactions) {
         this.transactions = transactions;

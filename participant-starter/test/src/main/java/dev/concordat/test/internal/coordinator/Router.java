@@ -10,8 +10,11 @@ import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,6 +29,7 @@ final class Router implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(Router.class);
 
     private final List<Route> routes = new ArrayList<>();
+    private final Map<String, Consumer<Request>> preparations = new HashMap<>();
 
     @FunctionalInterface
     interface Handler {
@@ -73,6 +77,11 @@ final class Router implements HttpHandler {
         routes.add(new Route(method, Pattern.compile(path.replace("*", "([^/]+)")), handler));
     }
 
+    /** Adds an action that runs before the handler of a path. */
+    void before(String path, Consumer<Request> action) {
+        preparations.put(path, action);
+    }
+
     @Override
     public void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
@@ -91,6 +100,7 @@ final class Router implements HttpHandler {
                 Matcher matcher = route.path().matcher(path);
                 if (route.method().equals(exchange.getRequestMethod()) && matcher.matches()) {
                     Request request = new Request(matcher.toMatchResult(), query, exchange.getRequestHeaders(), body);
+                    Optional.ofNullable(preparations.get(path)).ifPresent(action -> action.accept(request));
                     Object result = route.handler().handle(request);
                     return result instanceof Response response ? response : Response.ok(result);
                 }
