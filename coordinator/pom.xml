@@ -12,7 +12,9 @@
   <description>The coordinator service: decides transactions, stores the decisions in a replicated log and delivers them to participants</description>
 
   <properties>
+    <!-- No application depends on the executable jar, but a team's servers download it. -->
     <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>false</maven.deploy.skip>
     <!-- Patch releases that are newer than Spring Boot's. Remove each when Spring Boot has caught up. -->
     <jackson-bom.version>3.1.10</jackson-bom.version>
     <jackson-2-bom.version>2.21.10</jackson-2-bom.version>
