@@ -61,13 +61,20 @@ final class ExceptionStatus {
             ResponseStatus declared =
                     AnnotatedElementUtils.findMergedAnnotation(cause.getClass(), ResponseStatus.class);
             if (declared != null) {
-                return Optional.ofNullable(DETAILS.get(cause.getClass())).map(detail -> error(declared.code(), detail));
+                return detailOf(cause).map(detail -> error(declared.code(), detail));
             }
             if (cause instanceof ErrorResponse) {
                 break;
             }
         }
         return Optional.empty();
+    }
+
+    private static Optional<String> detailOf(Throwable thrown) {
+        return DETAILS.keySet().stream()
+                .filter(type -> type.isInstance(thrown))
+                .findAny()
+                .map(DETAILS::get);
     }
 
     private static @Nullable ErrorResponseException byState(Throwable thrown) {

@@ -12,11 +12,13 @@ import dev.concordat.participant.IdempotencyKeyInUseException;
 import dev.concordat.participant.IdempotencyKeyReusedException;
 import dev.concordat.participant.InvalidIdempotencyKeyException;
 import dev.concordat.participant.ResultUnavailableException;
+import dev.concordat.participant.SagaAbortedException;
 import dev.concordat.participant.SagaNotSuspendedException;
 import dev.concordat.participant.SagaNotSuspendedException.State;
 import dev.concordat.participant.SnapshotUnavailableException;
 import dev.concordat.participant.StrayThreadException;
 import dev.concordat.participant.UnknownOutcomeException;
+import dev.concordat.participant.branch.CancelReason;
 import dev.concordat.participant.lock.StaleTokenException;
 import dev.concordat.protocol.TransactionId;
 import java.util.stream.Stream;
@@ -104,6 +106,10 @@ class ExceptionStatusTest {
                 arguments(new ResultUnavailableException(ID, INTERNAL, null), 409),
                 arguments(new StaleTokenException(INTERNAL, 1, 2), 409),
                 arguments(aborted("vote-refused"), 409),
+                arguments(
+                        new SagaAbortedException(
+                                ID, "deadline-passed", new CancelReason(CancelReason.Kind.EXPIRED, null)),
+                        409),
                 arguments(aborted("coordinator-unavailable"), 503),
                 arguments(new GlobalDeadlockException(aborted("deadlock")), 503),
                 arguments(new SnapshotUnavailableException(INTERNAL, null), 503),
