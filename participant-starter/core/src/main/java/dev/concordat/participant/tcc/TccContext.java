@@ -18,11 +18,10 @@ public record TccContext(BranchKey branch) {
      * @throws IllegalStateException if no try, confirm or cancel method is running on this thread
      */
     public static TccContext current() {
-        return new TccContext(
-                TccCalls.current()
-                        .orElseThrow(
-                                () -> new IllegalStateException(
-                                        "No method of a @TccBranch is running on this thread. Call the try method through its bean, not through 'this'")));
+        return new TccContext(TccCalls.current()
+                .orElseThrow(() -> new IllegalStateException(
+                        "No method of a @TccBranch is running on this thread. Call the try method through its bean, not through 'this'."
+                                + " In a unit test, open the test kit's MockTccContext")));
     }
 
     /** Returns {@code transaction:branch}, which is the same for the try and every attempt to confirm or cancel it. */

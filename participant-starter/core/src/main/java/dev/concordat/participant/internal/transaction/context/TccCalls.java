@@ -27,9 +27,14 @@ public final class TccCalls {
 
     /** Runs a method of the branch. */
     public static @Nullable Object run(BranchKey branch, Call method) throws Throwable {
-        try (BranchScope.Binding running = RUNNING.bind(branch)) {
+        try (BranchScope.Binding running = bind(branch)) {
             return method.run();
         }
+    }
+
+    /** Marks the branch as running until the result is closed. */
+    public static BranchScope.Binding bind(BranchKey branch) {
+        return RUNNING.bind(branch);
     }
 
     /** Marks the local transaction that {@code begin} starts, and the connection that it uses, as those of a try. */
