@@ -1,5 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.adapter.springweb.BootRestClientBuilders;
 import dev.concordat.participant.internal.spring.boot.NonRedirectingConnectorBuilder;
 import dev.concordat.participant.internal.spring.boot.PropagatingRestClientCustomizer;
 import dev.concordat.participant.internal.support.BeanReplacer;
@@ -8,6 +9,7 @@ import dev.concordat.participant.propagation.BranchPropagationFilter;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -16,6 +18,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.http.client.reactive.ClientHttpConnectorBuilder;
 import org.springframework.boot.restclient.RestClientCustomizer;
 import org.springframework.boot.restclient.RestTemplateBuilder;
+import org.springframework.boot.restclient.autoconfigure.RestClientAutoConfiguration;
+import org.springframework.boot.restclient.autoconfigure.RestClientBuilderConfigurer;
 import org.springframework.boot.webclient.WebClientCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -40,6 +44,13 @@ class ClientBuildersAutoConfiguration {
         @Order(Ordered.LOWEST_PRECEDENCE)
         PropagatingRestClientCustomizer propagatingRestClientCustomizer(BranchPropagationInterceptor interceptor) {
             return new PropagatingRestClientCustomizer(interceptor);
+        }
+
+        @Bean
+        static BootRestClientBuilders concordatBootRestClientBuilders(ConfigurableListableBeanFactory beans) {
+            return new BootRestClientBuilders(beans, RestClientAutoConfiguration.class, builder -> beans.getBean(
+                            RestClientBuilderConfigurer.class)
+                    .configure(builder));
         }
     }
 

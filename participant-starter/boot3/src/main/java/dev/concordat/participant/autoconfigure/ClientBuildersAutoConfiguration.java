@@ -1,5 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.adapter.springweb.BootRestClientBuilders;
 import dev.concordat.participant.internal.spring.boot.NonRedirectingConnectorBuilder;
 import dev.concordat.participant.internal.spring.boot.PropagatingRestClientCustomizer;
 import dev.concordat.participant.internal.support.BeanReplacer;
@@ -8,11 +9,14 @@ import dev.concordat.participant.propagation.BranchPropagationFilter;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.web.client.RestClientAutoConfiguration;
+import org.springframework.boot.autoconfigure.web.client.RestClientBuilderConfigurer;
 import org.springframework.boot.http.client.reactive.ClientHttpConnectorBuilder;
 import org.springframework.boot.web.client.RestTemplateBuilder;
 import org.springframework.boot.web.reactive.function.client.WebClientCustomizer;
@@ -41,6 +45,13 @@ class ClientBuildersAutoConfiguration {
         @Order(Ordered.LOWEST_PRECEDENCE)
         PropagatingRestClientCustomizer propagatingRestClientCustomizer(BranchPropagationInterceptor interceptor) {
             return new PropagatingRestClientCustomizer(interceptor);
+        }
+
+        @Bean
+        static BootRestClientBuilders concordatBootRestClientBuilders(ConfigurableListableBeanFactory beans) {
+            return new BootRestClientBuilders(beans, RestClientAutoConfiguration.class, builder -> beans.getBean(
+                            RestClientBuilderConfigurer.class)
+                    .configure(builder));
         }
     }
 

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.spring.boot;
 
 import dev.concordat.participant.internal.adapter.springweb.FallbackInterceptor;
 import dev.concordat.participant.internal.adapter.springweb.RestClients;
+import dev.concordat.participant.internal.adapter.springweb.StreamingRestTemplate;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import org.springframework.boot.restclient.RestClientCustomizer;
 import org.springframework.boot.restclient.RestTemplateBuilder;
@@ -24,7 +25,10 @@ public final class PropagatingRestClientCustomizer implements RestClientCustomiz
     /** Returns a builder with this customizer, and with a fallback because {@code customizers(...)} replaces it. */
     public RestTemplateBuilder addTo(RestTemplateBuilder builder) {
         RestTemplateRequestCustomizer<ClientHttpRequest> fallback = new FallbackInterceptor(interceptor)::initialize;
-        return builder.additionalCustomizers(this).additionalRequestCustomizers(fallback);
+        return StreamingRestTemplate.builtBy(
+                RestTemplateBuilder.class,
+                builder.additionalCustomizers(this).additionalRequestCustomizers(fallback),
+                RestTemplateBuilder::configure);
     }
 
     @Override

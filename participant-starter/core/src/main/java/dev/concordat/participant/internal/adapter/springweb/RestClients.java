@@ -31,7 +31,9 @@ public final class RestClients {
     /** Adds the interceptor to a builder, and returns whether the builder changed. */
     public static boolean customize(RestClient.Builder builder, BranchPropagationInterceptor interceptor) {
         boolean[] changed = new boolean[1];
-        builder.requestInterceptors(chain -> changed[0] = insert(chain, interceptor));
+        if (!WatchedRestClient.tryAddToFactory(builder, interceptor)) {
+            builder.requestInterceptors(chain -> changed[0] = insert(chain, interceptor));
+        }
         builder.requestInitializers(initializers -> {
             if (initializers.stream().noneMatch(FallbackInterceptor.class::isInstance)) {
                 initializers.add(new FallbackInterceptor(interceptor));
@@ -47,11 +49,13 @@ public final class RestClients {
 
     /** A {@link WatchedRestClient} needs the costly observation only for a status that an outer interceptor replaces. */
     static void observeOnlyOuterInterceptors(RestClient.Builder builder) {
+        builder.requestInterceptors(
+                chain -> observe(builder, !chain.isEmpty() && !(chain.get(0) instanceof BranchPropagationInterceptor)));
+    }
+
+    static void observe(RestClient.Builder builder, boolean needed) {
         if (SpringWebMember.OBSERVATIONS.get(builder) instanceof ObservationRegistry registry) {
-            builder.requestInterceptors(chain -> builder.observationRegistry(
-                    chain.isEmpty() || chain.get(0) instanceof BranchPropagationInterceptor
-                            ? CallFailures.original(registry)
-                            : CallFailures.addTo(registry)));
+            builder.observationRegistry(needed ? CallFailures.addTo(registry) : CallFailures.original(registry));
         }
     }
 
