@@ -21,6 +21,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import java.io.IOException;
+import java.io.Writer;
 import java.lang.reflect.Type;
 import java.sql.Timestamp;
 import java.time.Instant;
@@ -74,12 +75,11 @@ record Jackson2Json(ObjectMapper mapper) implements Json {
     }
 
     @Override
-    public String write(@Nullable Object value, Type declared) {
+    public void write(@Nullable Object value, Type declared, Writer out) {
         JavaType type = mapper.constructType(declared);
         try {
-            return type.isContainerType() || type.isReferenceType()
-                    ? mapper.writerFor(type).writeValueAsString(value)
-                    : write(value);
+            (type.isContainerType() || type.isReferenceType() ? mapper.writerFor(type) : mapper.writer())
+                    .writeValue(out, value);
         } catch (IOException e) {
             throw new JsonException(e.getMessage(), e);
         }

@@ -2,6 +2,7 @@ package dev.concordat.protocol.internal.json;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import java.io.Writer;
 import java.lang.reflect.Type;
 import java.sql.Timestamp;
 import java.time.Instant;
@@ -50,12 +51,11 @@ record Jackson3Json(JsonMapper mapper) implements Json {
     }
 
     @Override
-    public String write(@Nullable Object value, Type declared) {
+    public void write(@Nullable Object value, Type declared, Writer out) {
         JavaType type = mapper.constructType(declared);
         try {
-            return type.isContainerType() || type.isReferenceType()
-                    ? mapper.writerFor(type).writeValueAsString(value)
-                    : write(value);
+            (type.isContainerType() || type.isReferenceType() ? mapper.writerFor(type) : mapper.writer())
+                    .writeValue(out, value);
         } catch (JacksonException e) {
             throw new JsonException(e.getMessage(), e);
         }

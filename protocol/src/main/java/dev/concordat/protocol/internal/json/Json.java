@@ -1,5 +1,7 @@
 package dev.concordat.protocol.internal.json;
 
+import java.io.StringWriter;
+import java.io.Writer;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -32,8 +34,15 @@ public interface Json {
     /** Serializes a value. */
     String write(@Nullable Object value);
 
-    /** Serializes a value. The declared type of a container decides whether its elements get type ids. */
-    String write(@Nullable Object value, Type declared);
+    /** Serializes a value to a writer. The declared type of a container decides whether its elements get type ids. */
+    void write(@Nullable Object value, Type declared, Writer out);
+
+    /** Like {@link #write(Object, Type, Writer)}, but returns the text. */
+    default String write(@Nullable Object value, Type declared) {
+        StringWriter text = new StringWriter();
+        write(value, declared, text);
+        return text.toString();
+    }
 
     /** Returns a copy that keeps the offset and zone of times, and the nanoseconds of a {@code Timestamp}. */
     Json withExactTimes();

@@ -2,6 +2,7 @@ package dev.concordat.verification.idempotency;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
@@ -24,6 +25,7 @@ import dev.concordat.protocol.internal.json.Json;
 import java.lang.reflect.Constructor;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.AbstractList;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +80,40 @@ class StoredValuesTest {
                         tools.jackson.databind.json.JsonMapper.builder()
                                 .enable(tools.jackson.databind.DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                                 .build()));
+    }
+
+    @Test
+    void valueOverTheLimitIsRefusedBeforeItsRestIsRead() {
+        AtomicInteger reads = new AtomicInteger();
+        List<String> gigabyte = new AbstractList<>() {
+            @Override
+            public String get(int index) {
+                reads.incrementAndGet();
+                return "x".repeat(1_000);
+            }
+
+            @Override
+            public int size() {
+                return 1_000_000;
+            }
+        };
+
+        assertThatThrownBy(() -> json.write(gigabyte, List.class, "result", "later", IllegalArgumentException::new))
+                .hasMessageContaining("exceeds 1048576 characters");
+        assertThat(reads).hasValueLessThan(1_100);
+    }
+
+    @Test
+    void valueAtTheLimitIsStored() {
+        String longest = "x".repeat(ExactJson.MAX_LENGTH - 2);
+
+        assertThat(json.write(longest, String.class, "result", "later", IllegalArgumentException::new)
+                        .strip()
+                        .length())
+                .isEqualTo(ExactJson.MAX_LENGTH);
+        assertThatThrownBy(
+                        () -> json.write(longest + "x", String.class, "result", "later", IllegalArgumentException::new))
+                .hasMessageContaining("exceeds");
     }
 
     private static Arguments adapter(String name, Object mapper) throws ClassNotFoundException {

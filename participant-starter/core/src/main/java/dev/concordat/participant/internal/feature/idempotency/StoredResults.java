@@ -25,7 +25,6 @@ import org.springframework.util.concurrent.FutureUtils;
 /** Converts a call's result to the content of the column {@code result} and back. */
 final class StoredResults {
 
-    private static final int MAX_LENGTH = 1 << 20;
     private static final Pattern NOT_ASCII = Pattern.compile("\\P{ASCII}");
     private static final String RESPONSE_ENTITY = "org.springframework.http.ResponseEntity";
 
@@ -125,12 +124,6 @@ final class StoredResults {
                 "result",
                 "in a repeated call",
                 (problem, cause) -> new UnstorableResultException(transaction, problem, cause));
-        if (ExactJson.length(text) > MAX_LENGTH) {
-            throw new UnstorableResultException(
-                    transaction,
-                    "exceeds " + MAX_LENGTH + " characters of JSON. Store the data in a table and return its id",
-                    null);
-        }
         return new Content(text, type, response, null, request);
     }
 

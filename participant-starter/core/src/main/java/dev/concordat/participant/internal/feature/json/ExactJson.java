@@ -18,6 +18,9 @@ import org.springframework.util.function.SingletonSupplier;
 /** Converts values to JSON and back, and rejects those that would change on the way, now or after a deployment. Thread-safe. */
 public final class ExactJson {
 
+    /** The most characters of JSON that one value may have, without its schema. */
+    public static final int MAX_LENGTH = 1 << 20;
+
     private static final Logger LOG = LoggerFactory.getLogger(ExactJson.class);
 
     /**
@@ -42,7 +45,8 @@ public final class ExactJson {
         int index = text.length() - text.stripLeading().length();
         Mappers variants = mappers.get(index);
         Json json = variants.explicit().get();
-        BiFunction<Json, @Nullable Object, String> writer = (mapper, value) -> write(mapper, index, value, type);
+        BiFunction<Json, @Nullable Object, String> writer =
+                (mapper, value) -> mapper.write(value, writtenType(index, type));
         try {
             Object value = json.readNullable(text, type);
             boolean writesBack = writesBack(text, () -> writer.apply(json, value));
@@ -77,8 +81,8 @@ public final class ExactJson {
                 + ". Restore the field or the mapper's setting, or mark a renamed field with @JsonAlias(\"oldName\")";
     }
 
-    private static String write(Json json, int index, @Nullable Object value, Type type) {
-        return index == 0 ? json.write(value) : json.write(value, type);
+    private static Type writtenType(int index, Type declared) {
+        return index == 0 ? Object.class : declared;
     }
 
     /**
@@ -99,10 +103,12 @@ public final class ExactJson {
         for (int i = 0; i < mappers.size(); i++) {
             Mappers variants = mappers.get(i);
             for (Supplier<Json> writer : List.of(variants.explicit(), variants.plain())) {
+                LimitedWriter out = new LimitedWriter();
                 try {
                     Object plain =
                             value == null ? null : PersistenceContexts.proxies().unproxy(value);
-                    String text = write(writer.get(), i, plain, type);
+                    writer.get().write(plain, writtenType(i, type), out);
+                    String text = out.toString();
                     // An older starter reads the text with this mapper.
                     Json json = variants.plain().get();
                     difference = difference(json, name, value, json.readNullable(text, type));
@@ -110,6 +116,12 @@ public final class ExactJson {
                         return " ".repeat(i) + text.strip() + schema(variants, text, type);
                     }
                 } catch (RuntimeException e) {
+                    if (out.isExceeded()) {
+                        throw rejection.apply(
+                                "cannot be stored, because it exceeds " + MAX_LENGTH
+                                        + " characters of JSON. Store the data in a table and use its id",
+                                null);
+                    }
                     failure = failure == null ? e : failure;
                 }
             }
@@ -138,11 +150,6 @@ public final class ExactJson {
                     e);
             return "";
         }
-    }
-
-    /** Returns the length of a stored text without its schema. */
-    public static int length(String text) {
-        return text.stripTrailing().length();
     }
 
     private static Optional<String> difference(Json json, String name, @Nullable Object value, @Nullable Object copy) {

@@ -37,10 +37,12 @@ record StoredSchema(
 
     static StoredSchema of(String text, Trace trace) {
         Map<Map<String, String>, Integer> classes = new LinkedHashMap<>();
+        Map<List<ObjectLayout>, Integer> indexes = new HashMap<>();
         List<Integer> objects = new ArrayList<>();
         for (String pointer : trace.objects()) {
-            List<ObjectLayout> layouts = trace.at(pointer);
-            objects.add(isBean(layouts) ? classes.computeIfAbsent(fields(layouts), key -> classes.size()) : -1);
+            objects.add(indexes.computeIfAbsent(
+                    trace.at(pointer),
+                    layouts -> isBean(layouts) ? classes.computeIfAbsent(fields(layouts), key -> classes.size()) : -1));
         }
         Map<String, Map<String, String>> arrays = new TreeMap<>();
         trace.arrays().forEach(layout -> arrays.put(layout.type().getName(), fields(List.of(layout))));

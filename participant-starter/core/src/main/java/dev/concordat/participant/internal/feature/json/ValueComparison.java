@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.feature.json;
 
+import dev.concordat.participant.internal.support.ClassValues;
 import dev.concordat.participant.internal.transaction.context.PersistenceContexts;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -36,6 +37,12 @@ import org.springframework.util.ReflectionUtils;
  * {@code equals} may be missing or compare only an id. Collections are compared by their elements, whatever their class.
  */
 public final class ValueComparison {
+
+    private static final ClassValue<List<Field>> DATA_FIELDS = ClassValues.of(type -> {
+        List<Field> fields = new ArrayList<>();
+        ReflectionUtils.doWithFields(type, fields::add, ValueComparison::holdsData);
+        return fields;
+    });
 
     private static final Set<String> DEFAULTS = Set.of("0", "0.0", "false", "");
 
@@ -153,9 +160,8 @@ public final class ValueComparison {
     }
 
     private Optional<String> compareFields(String path, Object value, Object copy) {
-        List<Field> fields = new ArrayList<>();
-        ReflectionUtils.doWithFields(value.getClass(), fields::add, ValueComparison::holdsData);
-        return firstDifference(fields.stream(), field -> compareField(path, field, value, copy));
+        return firstDifference(
+                DATA_FIELDS.get(value.getClass()).stream(), field -> compareField(path, field, value, copy));
     }
 
     private Optional<String> compareField(String path, Field field, Object value, Object copy) {
@@ -272,7 +278,7 @@ public final class ValueComparison {
 
     private static <T extends @Nullable Object> Optional<String> firstDifference(
             Stream<T> parts, Function<T, Optional<String>> comparison) {
-        return parts.map(comparison).flatMap(Optional::stream).findFirst();
+        return parts.map(comparison).filter(Optional::isPresent).findFirst().orElse(Optional.empty());
     }
 
     private static Optional<String> mismatch(String path, String description) {

@@ -10,9 +10,6 @@ import org.jspecify.annotations.Nullable;
 /** Converts the arguments and the result of a try to JSON and back. Thread-safe. */
 final class TccValues {
 
-    /** The most characters that a record stores for the arguments, and for the result. */
-    private static final int MAX_LENGTH = 1 << 20;
-
     private final ExactJson json;
 
     TccValues(Supplier<Json> json) {
@@ -29,9 +26,7 @@ final class TccValues {
     /** Returns null if no handler takes the result. */
     @Nullable
     String writeResult(TccMethod method, @Nullable Object result) {
-        return method.storesResult()
-                ? checkLength(method, write(method, method.method().getParameterCount(), result, "result"))
-                : null;
+        return method.storesResult() ? write(method, method.method().getParameterCount(), result, "result") : null;
     }
 
     @Nullable
@@ -70,15 +65,10 @@ final class TccValues {
     static String format(TccMethod method, StoredArguments arguments) {
         List<String> plain =
                 arguments.texts().stream().map(String::stripTrailing).toList();
-        checkLength(method, new StoredArguments(plain, arguments.context()).format());
-        return arguments.format();
-    }
-
-    private static String checkLength(TccMethod method, String text) {
-        if (ExactJson.length(text) > MAX_LENGTH) {
-            throw new IllegalArgumentException("The arguments or the result of the TCC branch '" + method.name()
-                    + "' exceed " + MAX_LENGTH + " characters of JSON. Store the data in a table and pass its id");
+        if (new StoredArguments(plain, arguments.context()).format().length() > ExactJson.MAX_LENGTH) {
+            throw new IllegalArgumentException("The arguments of the TCC branch '" + method.name() + "' exceed "
+                    + ExactJson.MAX_LENGTH + " characters of JSON. Store the data in a table and pass its id");
         }
-        return text;
+        return arguments.format();
     }
 }
