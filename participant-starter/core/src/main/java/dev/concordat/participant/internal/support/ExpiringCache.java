@@ -1,7 +1,6 @@
 package dev.concordat.participant.internal.support;
 
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,15 +11,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache with a size limit and a time to live, for data that may be lost without harm. The oldest entry is evicted
- * first. Thread-safe.
+ * A cache with a time to live, for data that may be lost without harm. It limits the number of entries, and the total length of the
+ * keys that are strings. No value may be much larger than its key. The oldest entry is evicted first. Thread-safe.
  */
 public final class ExpiringCache<K, V> {
+
+    private static final int MAX_KEY_CHARACTERS = 1 << 20;
 
     private final int maxSize;
     private final long ttlNanos;
     private final LongSupplier nanos;
     private final Map<K, Item<V>> items = new LinkedHashMap<>();
+    private long keyCharacters;
 
     private record Item<V>(V value, long storedAt) {}
 
@@ -34,12 +36,13 @@ public final class ExpiringCache<K, V> {
     /** Stores a value, replacing any entry with the same key and restarting its time to live. */
     public synchronized void put(K key, V value) {
         long now = nanos.getAsLong();
-        items.remove(key);
+        discard(key);
         evictExpired(now);
-        if (items.size() >= maxSize) {
-            evictOldest();
-        }
         items.put(key, new Item<>(value, now));
+        keyCharacters += lengthOf(key);
+        while (items.size() > maxSize || keyCharacters > MAX_KEY_CHARACTERS) {
+            discard(items.keySet().iterator().next());
+        }
     }
 
     /** Stores a value unless the key is present, and returns whether it did. An existing entry is left unchanged. */
@@ -67,7 +70,7 @@ public final class ExpiringCache<K, V> {
 
     /** Removes the entry and returns its value, unless it is absent or expired. */
     public synchronized Optional<V> remove(K key) {
-        return valueIfUnexpired(items.remove(key));
+        return valueIfUnexpired(discard(key));
     }
 
     private Optional<V> valueIfUnexpired(@Nullable Item<V> item) {
@@ -80,16 +83,19 @@ public final class ExpiringCache<K, V> {
 
     /** Entries are in insertion order, so the expired ones come first. */
     private void evictExpired(long now) {
-        Iterator<Item<V>> oldest = items.values().iterator();
-        while (oldest.hasNext() && isExpired(oldest.next(), now)) {
-            oldest.remove();
+        while (!items.isEmpty() && isExpired(items.values().iterator().next(), now)) {
+            discard(items.keySet().iterator().next());
         }
     }
 
-    private void evictOldest() {
-        Iterator<Item<V>> oldest = items.values().iterator();
-        oldest.next();
-        oldest.remove();
+    private @Nullable Item<V> discard(K key) {
+        Item<V> item = items.remove(key);
+        keyCharacters -= item == null ? 0 : lengthOf(key);
+        return item;
+    }
+
+    private static int lengthOf(Object key) {
+        return key instanceof String text ? text.length() : 0;
     }
 
     /** Returns all unexpired entries, oldest first. */

@@ -44,6 +44,20 @@ class ExpiringCacheTest {
     }
 
     @Test
+    void oldestEntryIsEvictedWhenTheKeysExceedAMillionCharacters() {
+        String half = "x".repeat(1 << 19);
+        cache.put(half, 1);
+        cache.put(half, 2);
+        cache.put(half.replace('x', 'y'), 3);
+        assertThat(cache.get(half)).contains(2);
+        cache.remove(half);
+
+        cache.put(half + "z", 4);
+
+        assertThat(cache.all().values()).containsExactly(4);
+    }
+
+    @Test
     void expiredEntriesAreEvictedOnInsert() {
         cache.put("a", 1);
         now += 10;

@@ -2,32 +2,26 @@ package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
+import dev.concordat.participant.internal.jdbc.dialect.SqlCache;
 import dev.concordat.participant.internal.jdbc.dialect.SqlRules;
-import dev.concordat.participant.internal.support.ExpiringCache;
 import dev.concordat.participant.internal.transaction.guard.Guards;
 import dev.concordat.protocol.TransactionId;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Caches the {@link MySqlTraits} of each SQL text, with a size limit and an expiry. Thread-safe. */
+/** Caches the {@link MySqlTraits} of each SQL text. Thread-safe. */
 final class MySqlRules implements SqlRules {
 
-    private static final int MAX_CACHED = 2_000;
-    private static final Duration CACHE_TTL = Duration.ofHours(1);
-
-    private final ExpiringCache<String, MySqlTraits> cache =
-            new ExpiringCache<>(MAX_CACHED, CACHE_TTL, System::nanoTime);
-    private final boolean backslashEscapes;
+    private final SqlCache<MySqlTraits> cache;
 
     /** {@code backslashEscapes} is false for sessions in the SQL mode {@code NO_BACKSLASH_ESCAPES}. */
     MySqlRules(boolean backslashEscapes) {
-        this.backslashEscapes = backslashEscapes;
+        this.cache = new SqlCache<>(sql -> MySqlTraits.parse(sql, backslashEscapes));
     }
 
     @Override
     public MySqlTraits traits(String sql) {
-        return cache.getOrLoad(sql, () -> MySqlTraits.parse(sql, backslashEscapes));
+        return cache.get(sql);
     }
 
     @Override

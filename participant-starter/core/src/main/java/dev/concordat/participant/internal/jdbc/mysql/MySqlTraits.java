@@ -1,5 +1,7 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
+import dev.concordat.participant.internal.jdbc.dialect.SqlSearch;
+import dev.concordat.participant.internal.jdbc.dialect.SqlSearch.Searched;
 import dev.concordat.participant.internal.jdbc.dialect.SqlTraits;
 import dev.concordat.participant.internal.jdbc.dialect.VariableChange;
 import java.util.List;
@@ -47,23 +49,35 @@ record MySqlTraits(
             + "|rollback(?!\\s+(?:work\\s+)?to\\b)|xa\\s+(?!recover)\\w+)\\b");
     private static final Pattern SETS_AUTOCOMMIT =
             pattern("set\\b(?:.*,)?\\s*+(?:(?:@@)?(?:session|local)\\b|@@)?[\\s.`]*+autocommit[\\s`]*+:?=");
-    private static final Pattern SAVEPOINT = pattern("\\b(?:savepoint|rollback)\\b");
+    private static final SqlSearch SAVEPOINT =
+            new SqlSearch(pattern("\\b(?:savepoint|rollback)\\b"), "savepoint", "rollback");
     private static final Pattern ROLLBACK_TO_SAVEPOINT = pattern("rollback\\s+(?:work\\s+)?to\\b");
     private static final Pattern SETS_SESSION = pattern("(?:set\\b(?!\\s+(?:transaction|statement)\\b)|use\\b)");
     private static final Pattern USE = pattern("use\\b");
     private static final Pattern SETS_TRANSACTION = pattern("set\\s+transaction\\b");
     private static final Pattern QUERY = pattern("[(\\s]*(?:select|with|values|table|show)\\b");
-    private static final Pattern WRITES = pattern("\\b(?:insert|update|delete|share|into|nextval)\\b");
-    private static final Pattern INSERT = pattern("insert\\b(?!.*\\bupdate\\b)");
-    private static final Pattern LASTING_EFFECT = pattern("\\b(?:get_lock|sql_calc_found_rows)\\b|:=");
-    private static final Pattern SESSION_LOCK = pattern("\\bget_lock\\b");
-    private static final Pattern SESSION_UNLOCK = pattern("\\brelease_(?:lock|all_locks)\\s*\\(");
+    private static final SqlSearch WRITES = new SqlSearch(
+            pattern("\\b(?:insert|update|delete|share|into|nextval)\\b"),
+            "insert",
+            "update",
+            "delete",
+            "share",
+            "into",
+            "nextval");
+    private static final Pattern INSERT = pattern("insert\\b");
+    private static final SqlSearch UPDATE = new SqlSearch(pattern("\\bupdate\\b"), "update");
+    private static final SqlSearch LASTING_EFFECT =
+            new SqlSearch(pattern("\\b(?:get_lock|sql_calc_found_rows)\\b"), "lock", "found");
+    private static final SqlSearch SESSION_LOCK = new SqlSearch(pattern("\\bget_lock\\b"), "lock");
+    private static final SqlSearch SESSION_UNLOCK =
+            new SqlSearch(pattern("\\brelease_(?:lock|all_locks)\\s*\\("), "lock");
     private static final Pattern REPORTS_LAST_RESULT = pattern("show\\s+(?:count\\(\\*\\)\\s+)?(?:warnings|errors)\\b.*"
             + "|select(?:\\s*(?:(?:row_count|found_rows)\\(\\)|@@[\\w.]+_count)(?:\\s+as\\s+\\w+)?\\s*,?)+");
-    private static final Pattern FROM = pattern("\\bfrom\\b");
+    private static final SqlSearch FROM = new SqlSearch(pattern("\\bfrom\\b"), "from");
     private static final Pattern PROGRAM =
             pattern("(?:\\{\\s*)?(?:call|execute|begin\\s+not|if|case|loop|while|repeat|for)\\b");
-    private static final Pattern READ_WRITE = pattern("\\bread\\s+write\\b|\\bset\\b[^;]*(?:transaction|tx)_read_only");
+    private static final SqlSearch READ_WRITE =
+            new SqlSearch(pattern("\\bread\\s+write\\b|\\bset\\b[^;]*(?:transaction|tx)_read_only"), "read");
 
     /** An update of several tables is left out: it may only read some of them. */
     private static final List<Pattern> TARGETS = List.of(
@@ -84,27 +98,28 @@ record MySqlTraits(
         List<String> commands = statements.stream()
                 .map(statement -> SET_STATEMENT.matcher(statement).replaceFirst(""))
                 .toList();
+        List<Searched> searched = statements.stream().map(Searched::of).toList();
         return new MySqlTraits(
                 matches(commands, COMMAND)
                         .map(match -> match.group(1).toUpperCase(Locale.ROOT))
                         .findFirst()
                         .or(() -> matches(commands, SETS_AUTOCOMMIT).findAny().map(match -> "SET AUTOCOMMIT"))
                         .orElse(null),
-                statements.stream().anyMatch(SAVEPOINT.asPredicate()),
+                searched.stream().anyMatch(SAVEPOINT::occursIn),
                 matches(statements, ROLLBACK_TO_SAVEPOINT).findAny().isPresent(),
                 matches(statements, SETS_SESSION).findAny().isPresent(),
                 matches(statements, USE).findAny().isPresent(),
-                statements.stream().allMatch(MySqlTraits::isQuery),
-                matches(commands, INSERT).count() == commands.size(),
-                statements.stream()
-                        .anyMatch(statement ->
-                                isQuery(statement) && FROM.matcher(statement).find()),
-                statements.stream().anyMatch(LASTING_EFFECT.asPredicate()),
-                statements.stream().anyMatch(SESSION_LOCK.asPredicate()),
-                statements.stream().anyMatch(SESSION_UNLOCK.asPredicate()),
+                searched.stream().allMatch(MySqlTraits::isQuery),
+                matches(commands, INSERT).count() == commands.size()
+                        && searched.stream().noneMatch(UPDATE::occursIn),
+                searched.stream().anyMatch(statement -> isQuery(statement) && FROM.occursIn(statement)),
+                searched.stream()
+                        .anyMatch(statement -> LASTING_EFFECT.occursIn(statement)
+                                || statement.code().contains(":=")),
+                searched.stream().anyMatch(SESSION_LOCK::occursIn),
+                searched.stream().anyMatch(SESSION_UNLOCK::occursIn),
                 matches(commands, PROGRAM).findAny().isPresent(),
-                statements.stream()
-                        .anyMatch(statement -> READ_WRITE.matcher(statement).find()),
+                searched.stream().anyMatch(READ_WRITE::occursIn),
                 statements.size() == 1
                         && SETS_TRANSACTION.matcher(statements.get(0)).lookingAt(),
                 statements.stream().allMatch(REPORTS_LAST_RESULT.asMatchPredicate()),
@@ -126,9 +141,8 @@ record MySqlTraits(
         return !targets.isEmpty();
     }
 
-    private static boolean isQuery(String statement) {
-        return QUERY.matcher(statement).lookingAt()
-                && !WRITES.matcher(statement).find();
+    private static boolean isQuery(Searched statement) {
+        return QUERY.matcher(statement.code()).lookingAt() && !WRITES.occursIn(statement);
     }
 
     private static Stream<Matcher> matches(List<String> statements, Pattern pattern) {

@@ -45,7 +45,7 @@ final class SqlScanner {
             code.append(sql, position, end);
             return end;
         }
-        int end = afterComment(sql, position);
+        int end = first == '/' || first == '*' || first == '-' || first == '#' ? afterComment(sql, position) : position;
         code.append(end == position ? first : ' ');
         return Math.max(end, position + 1);
     }

@@ -46,8 +46,11 @@ final class PostgresAssignments {
         if (command.lookingAt()) {
             return change(command.group(1).replace("\"", "").replaceAll("\\s+", "_"), !setsSession, true);
         }
-        return setsSession
-                ? VariableChange.OPAQUE
+        if (setsSession) {
+            return VariableChange.OPAQUE;
+        }
+        return !statement.searched().letters().contains("config")
+                ? VariableChange.NONE
                 : CALL.matcher(code)
                         .results()
                         .map(call -> ofCall(statement, call))

@@ -2,27 +2,20 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
+import dev.concordat.participant.internal.jdbc.dialect.SqlCache;
 import dev.concordat.participant.internal.jdbc.dialect.SqlRules;
 import dev.concordat.participant.internal.jdbc.postgresql.PostgresTraits.Effect;
-import dev.concordat.participant.internal.support.ExpiringCache;
 import dev.concordat.protocol.TransactionId;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Caches the {@link PostgresTraits} of each SQL text, with a size limit and an expiry. Thread-safe. */
+/** Caches the {@link PostgresTraits} of each SQL text. Thread-safe. */
 final class PostgresRules implements SqlRules {
 
-    private static final int MAX_CACHED = 2_000;
-    private static final Duration CACHE_TTL = Duration.ofHours(1);
-
-    private final ExpiringCache<String, PostgresTraits> cache =
-            new ExpiringCache<>(MAX_CACHED, CACHE_TTL, System::nanoTime);
-
-    private final boolean backslashEscapes;
+    private final SqlCache<PostgresTraits> cache;
     private final PostgresRules withEscapes;
 
     PostgresRules() {
@@ -30,7 +23,7 @@ final class PostgresRules implements SqlRules {
     }
 
     private PostgresRules(boolean backslashEscapes) {
-        this.backslashEscapes = backslashEscapes;
+        this.cache = new SqlCache<>(sql -> PostgresTraits.parse(sql, backslashEscapes));
         this.withEscapes = backslashEscapes ? this : new PostgresRules(true);
     }
 
@@ -41,7 +34,7 @@ final class PostgresRules implements SqlRules {
 
     @Override
     public PostgresTraits traits(String sql) {
-        return cache.getOrLoad(sql, () -> PostgresTraits.parse(sql, backslashEscapes));
+        return cache.get(sql);
     }
 
     /** Marks all these texts as writing, because one of them wrote although it seemed to only read. */

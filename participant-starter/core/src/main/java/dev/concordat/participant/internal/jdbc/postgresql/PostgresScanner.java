@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
+import dev.concordat.participant.internal.jdbc.dialect.SqlSearch.Searched;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,10 +25,15 @@ final class PostgresScanner {
     /**
      * One statement, in lower case.
      *
-     * @param code its text without comments, and with {@code ''} for each literal
+     * @param searched its text without comments, and with {@code ''} for each literal
      * @param literals the contents of those literals
      */
-    record Statement(String code, List<String> literals) {}
+    record Statement(Searched searched, List<String> literals) {
+
+        String code() {
+            return searched.code();
+        }
+    }
 
     private PostgresScanner(String sql, boolean backslashEscapes) {
         this.sql = sql;
@@ -46,7 +52,12 @@ final class PostgresScanner {
 
     private void scanToken() {
         char first = sql.charAt(position);
-        if (first == ';' && !isInFunctionBody()) {
+        if (isSeparator(first)) {
+            code.append(first);
+            position++;
+        } else if (first >= '0' && first <= '9') {
+            scanNumber();
+        } else if (first == ';' && !isInFunctionBody()) {
             position++;
             endStatement();
         } else if (sql.startsWith("--", position) || sql.startsWith("/*", position)) {
@@ -66,8 +77,22 @@ final class PostgresScanner {
                     .append('"');
             position = end + 1;
         } else {
-            copy(Math.max(
-                    position + 1, skipWhile(next -> Character.isLetterOrDigit(next) || next == '_' || next == '$')));
+            copy(Math.max(position + 1, skipWhile(PostgresScanner::isInWord)));
+        }
+    }
+
+    private static boolean isSeparator(char character) {
+        return character == ',' || character == ' ' || character == '?' || character == '(' || character == ')';
+    }
+
+    private static boolean isInWord(int character) {
+        return Character.isLetterOrDigit(character) || character == '_' || character == '$';
+    }
+
+    /** Copies a word that begins with a digit without creating a string, because a list may have very many. */
+    private void scanNumber() {
+        for (; position < sql.length() && isInWord(sql.charAt(position)); position++) {
+            code.append(Character.toLowerCase(sql.charAt(position)));
         }
     }
 
@@ -79,7 +104,7 @@ final class PostgresScanner {
     private void endStatement() {
         String text = code.toString().strip();
         if (!text.isEmpty()) {
-            statements.add(new Statement(text, List.copyOf(literals)));
+            statements.add(new Statement(Searched.of(text), List.copyOf(literals)));
         }
         code.setLength(0);
         literals.clear();

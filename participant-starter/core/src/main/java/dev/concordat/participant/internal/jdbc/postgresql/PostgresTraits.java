@@ -1,5 +1,7 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
+import dev.concordat.participant.internal.jdbc.dialect.SqlSearch;
+import dev.concordat.participant.internal.jdbc.dialect.SqlSearch.Searched;
 import dev.concordat.participant.internal.jdbc.dialect.SqlTraits;
 import dev.concordat.participant.internal.jdbc.dialect.VariableChange;
 import dev.concordat.participant.internal.jdbc.postgresql.PostgresScanner.Statement;
@@ -30,9 +32,17 @@ record PostgresTraits(
         implements SqlTraits {
 
     private static final Pattern QUERY = Pattern.compile("[(\\s]*(?:select|with|values|table)\\b");
-    private static final Pattern WRITES =
-            Pattern.compile("\\b(?:insert|update|delete|merge|share|into|nextval|setval)\\b");
-    private static final Pattern INSERT = Pattern.compile("(?s)insert\\b(?!.*\\bupdate\\b)");
+    private static final SqlSearch WRITES = new SqlSearch(
+            Pattern.compile("\\b(?:insert|update|delete|merge|share|into|nextval|setval)\\b"),
+            "insert",
+            "update",
+            "delete",
+            "merge",
+            "share",
+            "into",
+            "val");
+    private static final Pattern INSERT = Pattern.compile("insert\\b");
+    private static final SqlSearch UPDATE = new SqlSearch(Pattern.compile("\\bupdate\\b"), "update");
     private static final Pattern RETURNING =
             Pattern.compile("(?s)(?:insert|update|delete|merge|with)\\b.*\\breturning\\b");
     private static final Pattern WITHOUT_SNAPSHOT = Pattern.compile("(?:set|reset|lock)\\b");
@@ -41,40 +51,58 @@ record PostgresTraits(
                     + "|rollback(?!\\s+(?:(?:work|transaction)\\s+)?to\\b))\\b");
 
     /** Statements whose literals are SQL, or name a setting. */
-    private static final Pattern RUNS_LITERALS = Pattern.compile(
-            "^(?:do|create\\s+(?:or\\s+replace\\s+)?(?:function|procedure))\\b|set_config|pg_settings|query_to_xml");
+    private static final Pattern HAS_BODY =
+            Pattern.compile("(?:do|create\\s+(?:or\\s+replace\\s+)?(?:function|procedure))\\b");
 
-    /** What a text may do. Each is a pattern for its {@link PostgresTraits#code}. */
+    private static final SqlSearch RUNS_LITERALS =
+            new SqlSearch(Pattern.compile("set_config|pg_settings|query_to_xml"), "config", "settings", "xml");
+
+    /** What a text may do. Each is a {@link SqlSearch} in its {@link PostgresTraits#code}. */
     enum Effect {
         /** NOTIFY or LISTEN occurs at all, even as a column name. */
-        MENTIONS_NOTIFY("\\b(?:notify|listen|unlisten)\\b|pg_notify\\b"),
-        NOTIFIES("(?:^|;)\\s*notify\\b|\\bpg_notify\"?\\s*\\("),
-        MENTIONS_LOCK_TIMEOUT("lock_timeout"),
-        USES_SAVEPOINT("(?:^|;)(?:savepoint|release|rollback)\\b"),
-        ROLLS_BACK_TO_SAVEPOINT("\\brollback\\s+(?:(?:work|transaction)\\s+)?to\\b"),
+        MENTIONS_NOTIFY("\\b(?:notify|listen|unlisten)\\b|pg_notify\\b", "notify", "listen"),
+        NOTIFIES("(?:^|;)\\s*notify\\b|\\bpg_notify\"?\\s*\\(", "notify"),
+        MENTIONS_LOCK_TIMEOUT("lock_timeout", "timeout"),
+        USES_SAVEPOINT("(?:^|;)(?:savepoint|release|rollback)\\b", "savepoint", "release", "rollback"),
+        ROLLS_BACK_TO_SAVEPOINT("\\brollback\\s+(?:(?:work|transaction)\\s+)?to\\b", "rollback"),
         SETS_SESSION(
-                "(?:^|;|\\bbegin\\b)\\s*(?:set\\s++(?!local\\b|transaction\\b|constraints\\b)|reset\\s|discard\\s)"),
-        SETS_SCHEMA("search_path|\\bset\\s+(?:(?:local|session)\\s+)?schema\\s*'|\\breset\\s+all\\b"),
+                "(?:^|;|\\bbegin\\b)\\s*(?:set\\s++(?!local\\b|transaction\\b|constraints\\b)|reset\\s|discard\\s)",
+                "set",
+                "discard"),
+        SETS_SCHEMA(
+                "search_path|\\bset\\s+(?:(?:local|session)\\s+)?schema\\s*'|\\breset\\s+all\\b",
+                "search",
+                "schema",
+                "reset"),
         /** Takes an advisory lock or changes a setting, which read-only mode allows. */
-        LOCKS_OR_CONFIGURES("pg_(?:try_)?advisory_|set_config"),
+        LOCKS_OR_CONFIGURES("pg_(?:try_)?advisory_|set_config", "advisory", "config"),
         /** Takes an advisory lock that ends with the transaction. */
-        LOCKS_TRANSACTION("pg_(?:try_)?advisory_xact_lock"),
+        LOCKS_TRANSACTION("pg_(?:try_)?advisory_xact_lock", "advisory"),
         /** Takes an advisory lock that outlives the transaction. */
-        LOCKS_SESSION("pg_(?:try_)?advisory_lock"),
-        UNLOCKS_SESSION("pg_advisory_unlock"),
+        LOCKS_SESSION("pg_(?:try_)?advisory_lock", "advisory"),
+        UNLOCKS_SESSION("pg_advisory_unlock", "advisory"),
         /** Switches off the read-only mode in which it is meant to run. */
-        ENDS_READ_ONLY("\\bread\\s+write\\b|transaction_read_only"),
+        ENDS_READ_ONLY("\\bread\\s+write\\b|transaction_read_only", "read"),
         /** A read-only transaction does not prevent that before PostgreSQL 16. A call in a stored function is not detected. */
-        WRITES_LARGE_OBJECT("\\b(?:lo_(?:create?|from_bytea|import|put|truncate(?:64)?|unlink)|lowrite)\\b\"?\\s*\\(");
+        WRITES_LARGE_OBJECT(
+                "\\b(?:lo_(?:create?|from_bytea|import|put|truncate(?:64)?|unlink)|lowrite)\\b\"?\\s*\\(",
+                "creat",
+                "bytea",
+                "import",
+                "put",
+                "truncate",
+                "unlink",
+                "lowrite");
 
-        private final Pattern pattern;
+        @SuppressWarnings("ImmutableEnumChecker") // Its list is immutable.
+        private final SqlSearch search;
 
-        Effect(String regex) {
-            this.pattern = Pattern.compile(regex);
+        Effect(String regex, String... keywords) {
+            this.search = new SqlSearch(Pattern.compile(regex), keywords);
         }
 
         boolean occursIn(String code) {
-            return pattern.matcher(code).find();
+            return search.occursIn(Searched.of(code));
         }
     }
 
@@ -85,6 +113,7 @@ record PostgresTraits(
                 .filter(statement -> !statement.code().startsWith("show"))
                 .flatMap(statement -> executedTexts(statement, backslashEscapes))
                 .collect(Collectors.joining(";"));
+        Searched searched = Searched.of(code);
         return new PostgresTraits(
                 statements.stream()
                         .map(statement -> COMMAND.matcher(statement.code()))
@@ -93,21 +122,30 @@ record PostgresTraits(
                         .findFirst()
                         .orElse(null),
                 Stream.of(Effect.values())
-                        .filter(effect -> effect.occursIn(code))
+                        .filter(effect -> effect.search.occursIn(searched))
                         .collect(Collectors.toUnmodifiableSet()),
-                allBeginWith(QUERY, statements) && !WRITES.matcher(code).find(),
-                allBeginWith(INSERT, statements),
+                allBeginWith(QUERY, statements) && !WRITES.occursIn(searched),
+                allBeginWith(INSERT, statements)
+                        && statements.stream().noneMatch(statement -> UPDATE.occursIn(statement.searched())),
                 statements.stream()
-                        .map(statement -> PostgresAssignments.of(
-                                statement,
-                                executedTexts(statement, backslashEscapes).anyMatch(Effect.SETS_SESSION::occursIn)))
+                        .map(statement -> PostgresAssignments.of(statement, setsSession(statement, backslashEscapes)))
                         .reduce(VariableChange::and)
                         .orElse(VariableChange.NONE),
                 code);
     }
 
+    private static boolean setsSession(Statement statement, boolean backslashEscapes) {
+        return runsLiterals(statement)
+                ? executedTexts(statement, backslashEscapes).anyMatch(Effect.SETS_SESSION::occursIn)
+                : Effect.SETS_SESSION.search.occursIn(statement.searched());
+    }
+
+    private static boolean runsLiterals(Statement statement) {
+        return HAS_BODY.matcher(statement.code()).lookingAt() || RUNS_LITERALS.occursIn(statement.searched());
+    }
+
     private static Stream<String> executedTexts(Statement statement, boolean backslashEscapes) {
-        if (!RUNS_LITERALS.matcher(statement.code()).find()) {
+        if (!runsLiterals(statement)) {
             return Stream.of(statement.code());
         }
         // A body can run its own literals with EXECUTE. They stay quoted, so that a first word such as "set" is no
@@ -145,7 +183,9 @@ record PostgresTraits(
 
     @Override
     public boolean returnsChangedRows() {
-        return !likelyReadOnly && RETURNING.matcher(code).lookingAt();
+        return !likelyReadOnly
+                && code.contains("returning")
+                && RETURNING.matcher(code).lookingAt();
     }
 
     @Override
