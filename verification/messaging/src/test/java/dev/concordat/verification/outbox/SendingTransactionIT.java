@@ -20,6 +20,7 @@ import dev.concordat.verification.support.PostgresServer;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,6 +45,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.context.WebApplicationContext;
 
@@ -237,6 +239,24 @@ class SendingTransactionIT {
     @ValueSource(strings = {"first", "read-only", "broker"})
     void earlyPreparePublishesOnlyIfBothTransactionsCommit(String kind) {
         assertOnlyCommitsPublish(work::withEarlyPrepare, kind);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void messagesUnderSupportsLeaveNoSynchronizationEach(boolean earlyPrepare) {
+        TransactionTemplate supports = local("first");
+        supports.setPropagationBehavior(TransactionDefinition.PROPAGATION_SUPPORTS);
+        Consumer<Runnable> global = earlyPrepare ? work::withEarlyPrepare : work::global;
+
+        global.accept(() -> supports.executeWithoutResult(status -> {
+            rabbit.convertAndSend("first");
+            int registered =
+                    TransactionSynchronizationManager.getSynchronizations().size();
+            IntStream.range(0, 10).forEach(number -> rabbit.convertAndSend("next"));
+            assertThat(TransactionSynchronizationManager.getSynchronizations()).hasSize(registered);
+        }));
+
+        assertThat(published()).hasSize(11);
     }
 
     private void assertOnlyCommitsPublish(Consumer<Runnable> global, String kind) {

@@ -4,6 +4,7 @@ import dev.concordat.outbox.internal.Message;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
+import dev.concordat.participant.internal.jdbc.dialect.IndependentJdbc;
 import dev.concordat.participant.internal.jdbc.dialect.LockWaits;
 import dev.concordat.participant.internal.jdbc.dialect.Wait;
 import dev.concordat.participant.internal.transaction.branch.FenceKind;
@@ -19,7 +20,9 @@ import java.util.function.Function;
 import javax.sql.DataSource;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.dao.DuplicateKeyException;
+import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** The held messages of one database, and the fence rows that prove the outcomes of their branches. Thread-safe. */
 final class HeldStore {
@@ -46,7 +49,7 @@ final class HeldStore {
         try {
             // No order repeats this, so it gets more time.
             return LockWaits.repeat(() -> inDurableTransaction(connection -> {
-                if (outcome(OutboxTable.jdbc(connection), branch).isPresent()) {
+                if (outcome(independent(connection), branch).isPresent()) {
                     return false;
                 }
                 OutboxTable.insert(
@@ -73,7 +76,7 @@ final class HeldStore {
         return outcome(new JdbcTemplate(dataSource), branch);
     }
 
-    private Optional<FenceKind> outcome(JdbcTemplate jdbc, BranchKey branch) {
+    private Optional<FenceKind> outcome(JdbcOperations jdbc, BranchKey branch) {
         return jdbc
                 .query(
                         fence.selectKind(owner, branch),
@@ -117,13 +120,18 @@ final class HeldStore {
                         table.owner());
     }
 
+    /** Under SUPPORTS, a plain template would register one synchronization with the thread for each message. */
+    private static JdbcOperations independent(Connection connection) {
+        return IndependentJdbc.of(new SingleConnectionDataSource(connection, true));
+    }
+
     /** Uses no transaction manager, because the thread may be completing one of the application's transactions. */
     private <T> T inDurableTransaction(Function<Connection, T> work) {
         try (Connection connection = dataSource.getConnection()) {
             return BorrowedConnection.inTransaction(connection, () -> {
                 String durable = table.dialect().durableClause();
                 if (!durable.isEmpty()) {
-                    OutboxTable.jdbc(connection).execute("select 1 where true" + durable);
+                    independent(connection).execute("select 1 where true" + durable);
                 }
                 return work.apply(connection);
             });

@@ -6,13 +6,17 @@ import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.jdbc.dialect.TableSql;
 import dev.concordat.participant.internal.jdbc.table.FeatureTables;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
 
 /**
  * The outbox table of one database, as one participant sees it.
@@ -49,26 +53,32 @@ record OutboxTable(TableSql dialect, String name, String owner) {
             List<Message> messages,
             @Nullable BranchKey heldBy,
             Duration timeout) {
-        jdbc(connection)
-                .batchUpdate(
-                        "insert into " + table
-                                + " (participant, channel, message_id, destination, message_key, lane, held_by, held_millis, size, metadata, payload)"
-                                + " values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
-                        messages,
-                        messages.size(),
-                        (insert, message) -> {
-                            insert.setString(1, owner);
-                            insert.setString(2, message.channel());
-                            insert.setString(3, message.id());
-                            insert.setString(4, fit(message.destination(), 255));
-                            insert.setString(5, message.key() == null ? null : fit(message.key(), 255));
-                            insert.setLong(6, message.lane());
-                            insert.setString(7, heldBy == null ? null : heldBy.toString());
-                            insert.setLong(8, timeout.toMillis());
-                            insert.setInt(9, message.size());
-                            insert.setString(10, message.metadata());
-                            insert.setBytes(11, message.payload());
-                        });
+        String sql = "insert into " + table
+                + " (participant, channel, message_id, destination, message_key, lane, held_by, held_millis, size, metadata, payload)"
+                + " values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)";
+        // Under SUPPORTS, a JdbcTemplate would register one synchronization with the thread for each call.
+        try (PreparedStatement insert = connection.prepareStatement(sql)) {
+            for (Message message : messages) {
+                insert.setString(1, owner);
+                insert.setString(2, message.channel());
+                insert.setString(3, message.id());
+                insert.setString(4, fit(message.destination(), 255));
+                insert.setString(5, message.key() == null ? null : fit(message.key(), 255));
+                insert.setLong(6, message.lane());
+                insert.setString(7, heldBy == null ? null : heldBy.toString());
+                insert.setLong(8, timeout.toMillis());
+                insert.setInt(9, message.size());
+                insert.setString(10, message.metadata());
+                insert.setBytes(11, message.payload());
+                insert.addBatch();
+            }
+            insert.executeBatch();
+        } catch (SQLException e) {
+            String task = "Storing a message";
+            throw Objects.requireNonNullElseGet(
+                    new SQLExceptionSubclassTranslator().translate(task, sql, e),
+                    () -> new UncategorizedSQLException(task, sql, e));
+        }
     }
 
     /** Deletes rows in one statement. */

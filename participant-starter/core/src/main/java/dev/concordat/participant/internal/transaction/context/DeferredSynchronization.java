@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.transaction.context;
 
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -45,8 +46,9 @@ final class DeferredSynchronization implements TransactionSynchronization {
         if (callbacks.isEmpty()) {
             return;
         }
+        Set<TransactionSynchronization> replaced = Set.copyOf(callbacks);
         List<TransactionSynchronization> all = TransactionSynchronizationManager.getSynchronizations().stream()
-                .map(callback -> callbacks.contains(callback) ? replacement.apply(callback) : callback)
+                .map(callback -> replaced.contains(callback) ? replacement.apply(callback) : callback)
                 .toList();
         TransactionSynchronizationManager.clearSynchronization();
         TransactionSynchronizationManager.initSynchronization();

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -111,7 +112,7 @@ public final class ScopeCallbacks implements ScopeExtension {
 
     /** Takes over the thread's synchronizations. {@code initiating} is whether they are those of the initiating method. */
     public void takeOverAll(boolean initiating) {
-        List<TransactionSynchronization> onThread = initiating ? findOnThread() : List.of();
+        Set<TransactionSynchronization> onThread = initiating ? Set.copyOf(findOnThread()) : Set.of();
         DeferredSynchronization.replace(
                 DeferredSynchronization.matching(
                         callback -> onThread.contains(callback) || SynchronizationClassifier.needsOutcome(callback)),
@@ -233,7 +234,7 @@ public final class ScopeCallbacks implements ScopeExtension {
                 entries.stream().filter(entry -> entry.onThread).sorted(ORDER).toList();
         Optional<Boolean> decision = scope.completion().decision();
         if (decision.isPresent()) {
-            entries.removeAll(due);
+            entries.removeIf(entry -> entry.onThread);
             if (!decision.get()) {
                 due.forEach(entry -> entry.kept = false);
             }
