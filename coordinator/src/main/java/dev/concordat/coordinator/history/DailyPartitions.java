@@ -97,6 +97,11 @@ final class DailyPartitions {
         return !existing().contains(day);
     }
 
+    /** Returns the SQL condition for the rows of one partition. */
+    static String conditionFor(LocalDate day) {
+        return "id >= '" + firstIdOf(day) + "' and id < '" + firstIdOf(day.plusDays(1)) + "'";
+    }
+
     static String nameOf(LocalDate day) {
         return PREFIX + SUFFIX_FORMAT.format(day);
     }

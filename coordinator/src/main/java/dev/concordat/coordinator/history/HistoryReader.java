@@ -70,12 +70,8 @@ record HistoryReader(JdbcClient database, JdbcAggregateOperations aggregates, Js
 
     HistoryPage search(TransactionSearch search) {
         return read(() -> {
-            WhereClause whereClause = new WhereClause(search);
-            List<HistoryView> found = database.sql(
-                            SELECT + whereClause.conditions() + " order by id desc limit " + (search.limit() + 1))
-                    .params(whereClause.parameters())
-                    .query(this::view)
-                    .list();
+            List<HistoryView> found =
+                    new NewestMatches<>(database, new WhereClause(search), this::view).find(search.limit() + 1);
             boolean isLast = found.size() <= search.limit();
             List<HistoryView> items = isLast ? found : found.subList(0, search.limit());
             TimeRange pageRange = isLast

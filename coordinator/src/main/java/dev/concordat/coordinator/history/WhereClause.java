@@ -16,6 +16,7 @@ final class WhereClause {
 
     private final StringJoiner conditions = new StringJoiner(" and ").add("true");
     private final Map<String, Object> parameters = new LinkedHashMap<>();
+    private final String range;
 
     /** Times are compared as transaction ids, so that only the partitions of their days are read. */
     WhereClause(TransactionSearch search) {
@@ -24,6 +25,7 @@ final class WhereClause {
         add("id >= :from", "from", search.created().from(), firstId);
         add("id < :to", "to", search.created().to(), firstId);
         add("id < :after", "after", search.after(), TransactionId::value);
+        range = conditions();
         add("status = :status", "status", search.status(), Status::wireName);
         add("reason = :reason", "reason", search.reason(), AbortReason::wireName);
         add("name = :name", "name", search.name(), Function.identity());
@@ -40,6 +42,16 @@ final class WhereClause {
 
     String conditions() {
         return conditions.toString();
+    }
+
+    /** Returns only the conditions on the id. */
+    String range() {
+        return range;
+    }
+
+    /** Only GIN indexes serve the operator for containment. */
+    boolean usesGinIndex() {
+        return conditions().contains("@>");
     }
 
     Map<String, Object> parameters() {

@@ -38,6 +38,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** Tests the history in a real database: rows are written once, found by every criterion, and purged on time. */
 @Timeout(300)
@@ -172,6 +174,32 @@ class HistoryIT {
                 .containsExactly(aborted.value());
         assertThat(found(new TransactionSearch(always, null, null, null, AbortReason.VOTE_REFUSED, null, 10, null)))
                 .isEmpty();
+    }
+
+    @Test
+    void searchForAQuietParticipantDoesNotReadTheWholeTable() throws SQLException {
+        TransactionId quiet = log.commit("quiet");
+        TransactionId busy = log.advance(Duration.ofMillis(1)).commit("busy");
+        awaitRows(2);
+        run("insert into history_transaction (id, status, ended_at, participants, rank, view)"
+                + " select id || number, status, ended_at, participants, rank, '{}' from history_transaction,"
+                + " generate_series(1, 40000) number where id = '" + busy + "'; analyze history_transaction");
+        WhereClause where = new WhereClause(new TransactionSearch(
+                new TimeRange(null, null), null, new ParticipantName("quiet"), null, null, null, 1, null));
+
+        try (Connection connection = database.connect()) {
+            connection.setAutoCommit(false);
+            JdbcClient client = JdbcClient.create(new SingleConnectionDataSource(connection, true));
+
+            assertThat(new NewestMatches<>(client, where, (row, number) -> row.getString("view")).find(2))
+                    .singleElement()
+                    .asString()
+                    .contains(quiet.value());
+            assertThat(client.sql("select sum(seq_tup_read + idx_tup_fetch) from pg_stat_xact_user_tables")
+                            .query(Long.class)
+                            .single())
+                    .isBetween(10_000L, 11_000L);
+        }
     }
 
     @Test
