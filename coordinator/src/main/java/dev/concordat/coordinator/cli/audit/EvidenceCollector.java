@@ -140,7 +140,13 @@ final class EvidenceCollector {
             progress.println("querying the coordinators for " + transactions.size() + " transactions");
         }
         SortedMap<TransactionId, ReportedStatus> statuses = new TreeMap<>();
-        mapConcurrently(transactions, transaction -> Map.entry(transaction, queryStatus(transaction)))
+        this.transactions
+                .findInPages(transactions)
+                .forEach((transaction, view) -> statuses.put(transaction, new ReportedStatus.Known(view)));
+        List<TransactionId> remaining = transactions.stream()
+                .filter(transaction -> !statuses.containsKey(transaction))
+                .toList();
+        mapConcurrently(remaining, transaction -> Map.entry(transaction, queryStatus(transaction)))
                 .forEach(entry -> statuses.put(entry.getKey(), entry.getValue()));
         return statuses;
     }

@@ -6,7 +6,12 @@ import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -25,6 +30,12 @@ public final class TransactionReader {
 
     private static final JsonMapper JSON = new JsonMapper();
     private static final int PAGE_SIZE = 500;
+
+    /** A page that has fewer of the wanted transactions costs more than a request for each. */
+    private static final int MIN_WANTED_PER_PAGE = 20;
+
+    /** No cursor is above the ids from here on. */
+    private static final TransactionId LAST_MILLI = new TransactionId("7ZZZZZZZZZ0000000000000000");
 
     private final ClusterClient clusterClient;
 
@@ -105,6 +116,39 @@ public final class TransactionReader {
             after = "&after=" + id(body.path("next").asString(""));
         }
         return false;
+    }
+
+    /** Returns the views of those transactions that pages of the list supply cheaply. The others need {@link #transaction}. */
+    public Map<TransactionId, TransactionView> findInPages(Collection<TransactionId> transactions) {
+        NavigableSet<TransactionId> wanted = new TreeSet<>(transactions);
+        wanted.tailSet(LAST_MILLI, true).clear();
+        Map<TransactionId, TransactionView> found = new HashMap<>();
+        TransactionId listedDownTo = null;
+        while (wanted.size() >= PAGE_SIZE) {
+            TransactionId nextMilli =
+                    TransactionId.of(wanted.last().createdAtMillis() + 1, new byte[TransactionId.RANDOM_BYTES]);
+            TransactionId after =
+                    listedDownTo != null && listedDownTo.compareTo(nextMilli) < 0 ? listedDownTo : nextMilli;
+            JsonNode body = clusterClient
+                    .get("v1/transactions?limit=" + PAGE_SIZE + "&after=" + after, "items")
+                    .result();
+            int before = found.size();
+            for (JsonNode item : body.path("items")) {
+                TransactionId listed = id(item.path("transaction").asString(""));
+                if (wanted.remove(listed)) {
+                    found.put(listed, view(item));
+                }
+            }
+            if (!body.has("next")) {
+                break;
+            }
+            listedDownTo = id(body.path("next").asString(""));
+            wanted.tailSet(listedDownTo, true).clear();
+            for (int left = found.size() - before < MIN_WANTED_PER_PAGE ? PAGE_SIZE : 0; left > 0; left--) {
+                wanted.pollLast();
+            }
+        }
+        return found;
     }
 
     private static TransactionId id(String text) {
