@@ -86,6 +86,12 @@ public final class PreparedBranches {
         return gidCache;
     }
 
+    /** Drops what is cached about a branch that has finished. */
+    public void forget(BranchKey key) {
+        gidCache.remove(key);
+        writes.get(key.transaction()).filter(key::equals).ifPresent(write -> writes.remove(write.transaction()));
+    }
+
     /** Clears the dialect's caches, because the connections now reach another database or use another role. */
     public void clearDialectCaches() {
         store.ifCreated().ifPresent(BranchStore::clearCache);

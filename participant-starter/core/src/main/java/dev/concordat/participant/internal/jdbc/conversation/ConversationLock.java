@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.transaction.branch.Conversation;
 import dev.concordat.participant.internal.transaction.branch.Conversation.Call;
 import dev.concordat.participant.internal.transaction.branch.Conversation.EntryResult;
 import dev.concordat.participant.internal.transaction.branch.Conversation.VoteAction;
+import dev.concordat.participant.internal.transaction.branch.EnclosingCalls;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Vote;
@@ -35,6 +36,7 @@ final class ConversationLock {
     private final IdentityHashMap<BranchScope, CallEnlistment> enlistments = new IdentityHashMap<>();
     private final Deque<HeldWork> activeWork = new ArrayDeque<>();
     private final Set<BranchId> writingCalls = new HashSet<>();
+    private final EnclosingCalls withWritingCall = new EnclosingCalls();
     private int nestedCommitCount;
     private volatile HeldState state = new HeldState.Open();
 
@@ -187,13 +189,17 @@ final class ConversationLock {
 
     /** Records that the scope has sent a statement that seems to write. */
     void recordWrite(BranchScope scope) {
-        scope.branches().ownBranch().ifPresent(call -> locked(() -> writingCalls.add(call)));
+        scope.branches()
+                .ownBranch()
+                .ifPresent(call -> locked(() -> {
+                    withWritingCall.addFor(call);
+                    return writingCalls.add(call);
+                }));
     }
 
     /** Whether the outgoing call has led to a call back that wrote here. */
     boolean wasWrittenDuring(BranchId call) {
-        return locked(() -> writingCalls.stream()
-                .anyMatch(writer -> writer.equals(call) || writer.value().startsWith(call.value() + ".")));
+        return locked(() -> writingCalls.contains(call) || withWritingCall.contains(call));
     }
 
     boolean hasIncomingCalls() {

@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.jdbc.conversation;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.lockwait.DeadlockVictims;
-import dev.concordat.participant.internal.support.ExpiringCache;
+import dev.concordat.participant.internal.support.RecentIds;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
 import dev.concordat.participant.spi.VoteOutcome;
@@ -17,16 +17,12 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Remembers how the held branches of one database have ended, for repeated orders and late calls. Thread-safe. */
 final class EndedBranches {
 
-    private static final int MAX_CACHED = 10_000;
     private static final Duration RETENTION = Duration.ofHours(1);
 
     private final DeferredCallbacks callbacks;
-    private final ExpiringCache<BranchKey, CastVote> votes =
-            new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
-    private final ExpiringCache<TransactionId, HeldState.Ended> endReasons =
-            new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
-    private final ExpiringCache<BranchKey, Boolean> abortedCalls =
-            new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
+    private final RecentIds<CastVote> votes = new RecentIds<>(RETENTION, System::nanoTime);
+    private final RecentIds<HeldState.Ended> endReasons = new RecentIds<>(RETENTION, System::nanoTime);
+    private final RecentIds<Boolean> abortedCalls = new RecentIds<>(RETENTION, System::nanoTime);
     private final Set<BranchKey> stopped = ConcurrentHashMap.newKeySet();
 
     /** The vote of a formerly held branch, and the units of work whose callbacks wait for its outcome. */
@@ -39,7 +35,7 @@ final class EndedBranches {
     /** Makes later calls of the transaction fail, unless the branch was abandoned. */
     void recordEnd(BranchKey key, HeldState.Ended end) {
         if (!(end instanceof HeldState.Abandoned)) {
-            endReasons.put(key.transaction(), end);
+            endReasons.put(key.transaction().toString(), end);
         }
         if (end instanceof HeldState.Stopped) {
             stopped.add(key);
@@ -48,15 +44,15 @@ final class EndedBranches {
 
     /** Makes later calls of the transaction fail, whether or not it has had a branch here. */
     void recordAbort(TransactionId transaction, String reason) {
-        endReasons.put(transaction, new HeldState.Aborted(reason));
+        endReasons.put(transaction.toString(), new HeldState.Aborted(reason));
     }
 
     boolean hasEnded(TransactionId transaction) {
-        return endReasons.get(transaction).isPresent();
+        return endReasons.get(transaction.toString()).isPresent();
     }
 
     void requireNotEnded(TransactionId transaction) {
-        HeldState.Ended end = endReasons.get(transaction).orElse(null);
+        HeldState.Ended end = endReasons.get(transaction.toString()).orElse(null);
         if (end instanceof HeldState.Stopped) {
             throw BranchRefusedException.overloaded(transaction, end.reason(), null);
         }
@@ -70,7 +66,7 @@ final class EndedBranches {
     }
 
     void recordAbortOrder(BranchKey key) {
-        abortedCalls.put(key, true);
+        abortedCalls.put(key.toString(), true);
     }
 
     /** Whether an abort order has named the scope's call. */
@@ -78,7 +74,7 @@ final class EndedBranches {
         return scope.branches()
                 .ownBranch()
                 .map(scope::key)
-                .flatMap(abortedCalls::get)
+                .flatMap(key -> abortedCalls.get(key.toString()))
                 .isPresent();
     }
 
@@ -92,20 +88,29 @@ final class EndedBranches {
     }
 
     void recordVote(BranchKey key, VoteOutcome vote, List<BranchKey> deferred) {
-        votes.put(key, new CastVote(vote, deferred));
+        votes.put(
+                key.toString(),
+                new CastVote(
+                        vote,
+                        List.copyOf(
+                                deferred.stream().filter(callbacks::hasPending).toList())));
     }
 
     Optional<VoteOutcome> vote(BranchKey key) {
-        return votes.get(key).map(CastVote::vote);
+        return votes.get(key.toString()).map(CastVote::vote);
     }
 
     void fireCallbacks(BranchKey key, boolean committed) {
-        votes.get(key)
-                .ifPresent(castVote -> castVote.deferred().forEach(workKey -> callbacks.fire(workKey, committed)));
+        votes.get(key.toString())
+                .filter(castVote -> !castVote.deferred().isEmpty())
+                .ifPresent(castVote -> {
+                    castVote.deferred().forEach(workKey -> callbacks.fire(workKey, committed));
+                    votes.put(key.toString(), new CastVote(castVote.vote(), List.of()));
+                });
     }
 
     boolean hasPendingCallbacks(BranchKey key) {
-        return votes.get(key)
+        return votes.get(key.toString())
                 .filter(castVote -> castVote.deferred().stream().anyMatch(callbacks::hasPending))
                 .isPresent();
     }

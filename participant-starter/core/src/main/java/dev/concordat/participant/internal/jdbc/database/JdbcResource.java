@@ -175,7 +175,7 @@ public final class JdbcResource implements DefaultResource {
     private <R extends WireName> BranchAction.Result<R> execute(BranchKey key, PhaseTwoPlan<R> plan) {
         BranchAction.Result<R> result = executor.execute(key, plan);
         if (result.result() == CommitResult.DONE || result.result() == AbortResult.DONE) {
-            branches.gidCache().remove(key);
+            branches.forget(key);
         }
         return result;
     }

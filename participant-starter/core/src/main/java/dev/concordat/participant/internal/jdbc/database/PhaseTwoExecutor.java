@@ -155,7 +155,7 @@ final class PhaseTwoExecutor {
         if (!awaited.isEmpty()) {
             Map<BranchKey, FenceKind> finished = journal.findAll(awaited);
             finished.forEach((key, kind) -> fireCallbacks(key, kind == FenceKind.WORK));
-            finished.keySet().forEach(branches.gidCache()::remove);
+            finished.keySet().forEach(branches::forget);
         }
     }
 

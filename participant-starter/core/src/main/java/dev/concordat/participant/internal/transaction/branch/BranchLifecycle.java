@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.transaction.branch;
 import dev.concordat.participant.internal.transaction.branch.RegisteredBranch.Open;
 import dev.concordat.participant.internal.transaction.branch.RegisteredBranch.Voted;
 import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.Vote;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,28 +18,29 @@ final class BranchLifecycle {
 
     private final Set<BranchId> localBranches = new LinkedHashSet<>();
 
-    /** Kept apart from {@link #branches}, which each new branch scans, because a loop can add thousands. */
+    /** Kept apart from {@link #branches}, which every list scans, because a loop can add thousands. */
     private final Set<BranchId> merged = new LinkedHashSet<>();
 
     private Consumer<BranchId> openListener = branch -> {};
     private boolean sealed;
+    private int preparedCount;
     private final @Nullable BranchId ownBranch;
     private final BranchIdGenerator idGenerator;
     private final Map<BranchId, RegisteredBranch> branches;
     private final AbortCauses causes;
-    private final Supplier<BranchList> list;
+    private final HeldBranches held;
 
     BranchLifecycle(
             @Nullable BranchId ownBranch,
             BranchIdGenerator idGenerator,
             Map<BranchId, RegisteredBranch> branches,
             AbortCauses causes,
-            Supplier<BranchList> list) {
+            HeldBranches held) {
         this.ownBranch = ownBranch;
         this.idGenerator = idGenerator;
         this.branches = branches;
         this.causes = causes;
-        this.list = list;
+        this.held = held;
     }
 
     void setOpenListener(Consumer<BranchId> action) {
@@ -72,7 +74,7 @@ final class BranchLifecycle {
     private BranchId open(Supplier<BranchId> idSupplier) {
         requireUnsealed();
         // Whether a branch counts is known only when it has voted, so a transaction at the limit may still open one.
-        if (list.get().exceedsBranchLimit()) {
+        if (exceedsBranchLimit()) {
             throw exceeded(ExceededLimit.branches());
         }
         if (count() >= ExceededLimit.MAX_OPERATIONS) {
@@ -84,7 +86,7 @@ final class BranchLifecycle {
         } catch (IllegalArgumentException tooLong) {
             throw ownBranch == null ? tooLong : exceeded(ExceededLimit.depth(ownBranch));
         }
-        branches.put(branch, new Open());
+        setState(branch, new Open());
         openListener.accept(branch);
         return branch;
     }
@@ -115,7 +117,22 @@ final class BranchLifecycle {
         if (!(before instanceof Open)) {
             throw new IllegalStateException("branch " + branch + " ends a second time: " + before + ", " + state);
         }
-        branches.put(branch, state);
+        setState(branch, state);
+    }
+
+    /** Every change to or from a prepared vote passes here, so that the limit is checked without a scan. */
+    void setState(BranchId branch, RegisteredBranch state) {
+        RegisteredBranch before = branches.put(branch, state);
+        preparedCount += (isPrepared(state) ? 1 : 0) - (isPrepared(before) ? 1 : 0);
+    }
+
+    private static boolean isPrepared(@Nullable RegisteredBranch state) {
+        return state instanceof Voted voted && voted.vote() == Vote.PREPARED;
+    }
+
+    /** Whether a commit would have to list more branches than a coordinator accepts. Read-only ones need not be listed. */
+    boolean exceedsBranchLimit() {
+        return preparedCount + held.size() > Limits.MAX_BRANCHES;
     }
 
     /** Forgets an open local branch whose id no other process has seen. */
@@ -162,7 +179,7 @@ final class BranchLifecycle {
 
     List<BranchId> prepared() {
         return localBranches.stream()
-                .filter(branch -> branches.get(branch) instanceof Voted voted && voted.vote() == Vote.PREPARED)
+                .filter(branch -> isPrepared(branches.get(branch)))
                 .toList();
     }
 }

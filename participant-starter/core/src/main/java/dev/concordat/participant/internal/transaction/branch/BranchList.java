@@ -36,17 +36,6 @@ record BranchList(
     /** Read-only branches in a response are informational, and must not fill its header. */
     private static final int MAX_READ_ONLY_REPORTED = 8;
 
-    /** Whether a commit would have to list more branches than a coordinator accepts. Read-only ones need not be listed. */
-    boolean exceedsBranchLimit() {
-        if (branches.size() + held.size() <= Limits.MAX_BRANCHES) {
-            return false;
-        }
-        long prepared = branches.values().stream()
-                .filter(state -> state instanceof Voted voted && voted.vote() == Vote.PREPARED)
-                .count();
-        return prepared + held.size() > Limits.MAX_BRANCHES;
-    }
-
     /** Whether every other branch has ended without work that a commit would need, or has joined this one. */
     boolean hasWorkOnlyIn(BranchId only) {
         for (Map.Entry<BranchId, RegisteredBranch> branch : branches.entrySet()) {

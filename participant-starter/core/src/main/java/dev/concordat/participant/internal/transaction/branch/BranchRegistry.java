@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BranchRegistry {
 
+    /** Stands for the {@link #reachedBranches} of a call that may have reached any. */
+    public static final List<String> ANY_BRANCH = List.of(HeldBranches.ANY);
+
     private final @Nullable BranchId ownBranch;
     private final BranchIdGenerator ids;
     private final ParticipantName self;
@@ -48,7 +51,7 @@ public final class BranchRegistry {
         this.ids = new BranchIdGenerator(prefix);
         this.self = self;
         this.rolledBackWork = new RolledBackWork(self, branches);
-        this.lifecycle = new BranchLifecycle(ownBranch, ids, branches, causes, this::list);
+        this.lifecycle = new BranchLifecycle(ownBranch, ids, branches, causes, held);
         this.localBranches = new LocalBranches(this, self, branches, lifecycle, held, rolledBackWork, causes);
         this.calls = new CallBranches(this, lifecycle, branches, held, causes, toleratesLostCalls);
     }
@@ -161,15 +164,14 @@ public final class BranchRegistry {
         return locked;
     }
 
-    /** Records that this call repeats another execution, whose work in held branches must therefore not commit. */
-    public void replaceExecution(BranchRegistry earlier) {
-        Collection<String> ids;
-        synchronized (earlier) {
-            ids = earlier.held.reached(earlier.isSealed(), earlier.failed);
-        }
-        synchronized (this) {
-            held.recordFailedWork(ids);
-        }
+    /** Returns the ids of the held branches in which this call may have left work. */
+    public synchronized Collection<String> reachedBranches() {
+        return held.reached(isSealed(), failed);
+    }
+
+    /** Records that this call repeats another execution, whose work in the {@link #reachedBranches} must therefore not commit. */
+    public synchronized void replaceExecution(Collection<String> reached) {
+        held.recordFailedWork(reached);
     }
 
     /** Marks the transaction rollback-only. The first reason is kept. */
@@ -233,7 +235,7 @@ public final class BranchRegistry {
      * rollback-only. So does a local transaction whose work is missing and was not retried successfully.
      */
     public synchronized void seal() {
-        if (list().exceedsBranchLimit()) {
+        if (lifecycle.exceedsBranchLimit()) {
             causes.add(ExceededLimit.branches());
         }
         rolledBackWork.reportTo(causes);

@@ -258,7 +258,7 @@ public final class CallBranches {
             }
             for (Entry entry : header.branches()) {
                 if (entry.vote() == Vote.PREPARED) {
-                    branches.put(entry.branch(), new LeftOut(entry.participant()));
+                    lifecycle.setState(entry.branch(), new LeftOut(entry.participant()));
                 }
             }
             if (toleratesLostCalls) {
@@ -299,7 +299,7 @@ public final class CallBranches {
                 callsBack += entry.participant().equals(registry.participant()) ? 1 : 0;
                 continue;
             }
-            branches.put(entry.branch(), new Voted(entry.participant(), vote));
+            lifecycle.setState(entry.branch(), new Voted(entry.participant(), vote));
             if (vote == Vote.REFUSED) {
                 causes.add(new AbortCause(
                         AbortCode.VOTE_REFUSED,
@@ -319,7 +319,7 @@ public final class CallBranches {
             if (entry.vote() == null) {
                 held.recordFailure(entry).ifPresent(causes::add);
             } else if (entry.vote() != Vote.READ_ONLY) {
-                branches.put(entry.branch(), new LeftOut(entry.participant()));
+                lifecycle.setState(entry.branch(), new LeftOut(entry.participant()));
             }
         }
     }

@@ -62,6 +62,7 @@ public final class Conversation {
 
     private final Deque<Call> activeCalls = new ArrayDeque<>();
     private final Set<Call> completedCalls = new LinkedHashSet<>();
+    private final EnclosingCalls withCompletedCall = new EnclosingCalls();
     private final Set<Call> enteredAfterNestedCall = new LinkedHashSet<>();
     private final Map<Call, Long> receiptsAtSavepoint = new LinkedHashMap<>();
     private long receipts;
@@ -86,7 +87,7 @@ public final class Conversation {
             rollbackReason = "call " + call.branchId() + " was delivered twice";
             return new EntryResult.Refused(rollbackReason);
         }
-        if (completedCalls.stream().anyMatch(call::contains)) {
+        if (call.branchId() == null ? hasIncomingCalls() : withCompletedCall.contains(call.branchId())) {
             enteredAfterNestedCall.add(call);
         }
         activeCalls.addLast(call);
@@ -124,6 +125,9 @@ public final class Conversation {
         Long atSavepoint = receiptsAtSavepoint.remove(call);
         if (keepWork) {
             completedCalls.add(call);
+            if (call.branchId() != null) {
+                withCompletedCall.addFor(call.branchId());
+            }
         } else {
             receipts = atSavepoint == null ? receipts : atSavepoint;
             hasFailedWork |= enteredAfterNestedCall.contains(call);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class HeldBranches {
 
     private static final String NOTICE = "failed-work ";
-    private static final String ANY = "*";
+    static final String ANY = "*";
 
     /**
      * With the id of the call, says that {@link #ANY} in its notice stands only for calls that got no connection. An older service

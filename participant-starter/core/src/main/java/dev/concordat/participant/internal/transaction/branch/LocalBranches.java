@@ -172,7 +172,7 @@ public final class LocalBranches {
             if (branches.get(branch) instanceof Lost || lifecycle.isOpenCall(branch)) {
                 held.recordLostCall();
             }
-            branches.put(branch, new Voted(self, vote));
+            lifecycle.setState(branch, new Voted(self, vote));
             if (vote == Vote.REFUSED) {
                 causes.add(AbortCode.VOTE_REFUSED, "branch " + branch + " of " + self + " refused: " + detail);
             }

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.transaction.context;
 
-import dev.concordat.participant.internal.support.ExpiringCache;
+import dev.concordat.participant.internal.support.RecentIds;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
@@ -16,16 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KnownHeaders {
 
-    private static final int MAX_ENTRIES = 10_000;
-    private static final int MAX_KEY_LENGTH = 64;
-
-    private final ExpiringCache<String, Boolean> known =
-            new ExpiringCache<>(MAX_ENTRIES, Duration.ofDays(1), System::nanoTime);
+    private final RecentIds<Boolean> known = new RecentIds<>(Duration.ofDays(1), System::nanoTime);
 
     /** Weak, because a client may never complete an exchange. */
     private final Set<Exchange> exchanges = Collections.newSetFromMap(new WeakHashMap<>());
-
-    private volatile boolean hasEntries;
 
     /** Records the transaction header of an incoming call. */
     public void recordReceived(TransactionHeader header) {
@@ -34,27 +28,22 @@ public final class KnownHeaders {
 
     /** Records the read-only marker of an incoming call. */
     public void recordReceived(String marker) {
-        add(markerKey(marker));
+        known.put(marker, true);
     }
 
     /** Records a call that has a branch. */
     public void recordCall(TransactionId transaction, BranchId branch) {
-        add(key(transaction, branch));
-    }
-
-    private void add(String key) {
-        known.put(key, true);
-        hasEntries = true;
+        known.put(key(transaction, branch), true);
     }
 
     /** Whether nothing was ever recorded. */
     public boolean isEmpty() {
-        return !hasEntries;
+        return known.isEmpty();
     }
 
     /** Whether this value of either header was recorded. */
     public boolean contains(String value) {
-        return known.get(key(value)).isPresent();
+        return known.get(key(value)).orElse(false);
     }
 
     /** Records that an adapter passes its header to a client, which may have an adapter of its own. */
@@ -84,22 +73,18 @@ public final class KnownHeaders {
     /** Ignores the other parameters of a transaction header, because a request factory may add one. */
     private static String key(String value) {
         if (value.startsWith("?")) {
-            return markerKey(value);
+            return value;
         }
         try {
             TransactionHeader header = TransactionHeader.parse(value);
             return key(header.transaction(), header.branch());
         } catch (IllegalArgumentException malformed) {
-            return markerKey(value);
+            return value;
         }
     }
 
     private static String key(TransactionId transaction, BranchId branch) {
         return transaction + "/" + branch.value();
-    }
-
-    private static String markerKey(String marker) {
-        return marker.length() <= MAX_KEY_LENGTH ? marker : marker.substring(0, MAX_KEY_LENGTH) + marker.hashCode();
     }
 
     /** A request on its way through the lower layers of a client. */
@@ -116,7 +101,7 @@ public final class KnownHeaders {
         public void cancel() {
             synchronized (exchanges) {
                 if (exchanges.contains(this)) {
-                    known.remove(key(value));
+                    known.put(key(value), false);
                     exchanges.remove(this);
                 }
             }

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.transaction.incoming;
 
 import dev.concordat.participant.internal.support.ExpiringCache;
+import dev.concordat.participant.internal.support.RecentIds;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,7 +28,7 @@ public final class CallerConnections {
             Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
 
     private final LongSupplier nanos;
-    private final ExpiringCache<String, Boolean> established;
+    private final RecentIds<Boolean> established;
 
     /** The highest id that was ever {@link #established}. */
     private final AtomicReference<String> highestId = new AtomicReference<>("");
@@ -53,7 +54,7 @@ public final class CallerConnections {
     /** {@code nanos} is a monotonic clock. */
     public CallerConnections(LongSupplier nanos) {
         this.nanos = nanos;
-        this.established = new ExpiringCache<>(MAX_CONNECTIONS, Duration.ofDays(1), nanos);
+        this.established = new RecentIds<>(Duration.ofDays(1), nanos);
         this.recent = new ExpiringCache<>(MAX_CONNECTIONS, IDLE_TIME, nanos);
     }
 
@@ -104,7 +105,7 @@ public final class CallerConnections {
      * every evicted id. It is also true for new ids that are no counters, so it applies only in the first half of the limit.
      */
     private boolean mayBeEvicted(String connection) {
-        return established.size() == MAX_CONNECTIONS && ID_ORDER.compare(connection, highestId.get()) <= 0;
+        return established.hasEvicted() && ID_ORDER.compare(connection, highestId.get()) <= 0;
     }
 
     /**

@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.transaction.incoming;
 
-import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.support.ExpiringCache;
+import dev.concordat.participant.internal.support.RecentIds;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -10,7 +10,11 @@ import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.Vote;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Remembers the recent calls at this instance. A proxy or HTTP client can send another request with the id of a call and discard the
@@ -19,11 +23,29 @@ import java.time.Duration;
  */
 public final class EarlierExecutions {
 
-    private final ExpiringCache<BranchKey, BranchRegistry> calls =
-            new ExpiringCache<>(10_000, Duration.ofMinutes(5), System::nanoTime);
+    private static final Duration RETENTION = Duration.ofMinutes(5);
+    private static final int MAX_REACHED = 16;
 
-    private final ExpiringCache<BranchKey, Boolean> writes =
-            new ExpiringCache<>(10_000, Duration.ofMinutes(5), System::nanoTime);
+    private final RecentIds<Execution> calls = new RecentIds<>(RETENTION, System::nanoTime);
+    private final RecentIds<Boolean> writes = new RecentIds<>(RETENTION, System::nanoTime);
+
+    /** Most executions reach the same few ids, such as {@code 1}, so they share their results. */
+    private final ExpiringCache<List<String>, Supplier<Collection<String>>> results =
+            new ExpiringCache<>(256, RETENTION, System::nanoTime);
+
+    /** The held branches that one execution has reached. It must not keep the scope, with the application's objects, on the heap. */
+    private static final class Execution {
+
+        private volatile Supplier<Collection<String>> reached;
+
+        Execution(BranchRegistry registry) {
+            WeakReference<BranchRegistry> running = new WeakReference<>(registry);
+            this.reached = () -> {
+                BranchRegistry current = running.get();
+                return current == null ? BranchRegistry.ANY_BRANCH : current.reachedBranches();
+            };
+        }
+    }
 
     /** Remembers a successful execution if it has work that a commit would keep. */
     void onSuccess(BranchScope scope, BranchesHeader branches) {
@@ -45,25 +67,38 @@ public final class EarlierExecutions {
         }
     }
 
-    private static BranchKey keyOf(BranchScope scope) {
-        return scope.key(scope.branches().ownBranch().orElseThrow());
+    private static String keyOf(BranchScope scope) {
+        return scope.key(scope.branches().ownBranch().orElseThrow()).toString();
     }
 
     /** Makes a repeat report the held branches that an earlier execution has reached. */
     void onOpen(TransactionHeader call, BranchScope scope) {
-        BranchKey key = scope.key(call.branch());
-        calls.get(key).ifPresent(scope.branches()::replaceExecution);
-        if (call.prepare() == PrepareMode.ON_REQUEST) {
-            calls.put(key, scope.branches());
-            return;
+        String key = scope.key(call.branch()).toString();
+        calls.get(key).ifPresent(earlier -> scope.branches().replaceExecution(earlier.reached.get()));
+        Execution execution = new Execution(scope.branches());
+        boolean held = call.prepare() == PrepareMode.ON_REQUEST;
+        if (held) {
+            calls.put(key, execution);
         }
-        // A nested callee may hold its branch even if the initiator did not ask for that.
         scope.extend(new ScopeExtension() {
             @Override
             public TransactionHeader beforeCall(TransactionHeader nested) {
-                calls.put(key, scope.branches());
+                // A nested callee may hold its branch even if the initiator did not ask for that.
+                if (!held) {
+                    calls.put(key, execution);
+                }
                 return nested;
             }
+
+            @Override
+            public void afterResponse(boolean mayCommit) {
+                execution.reached = resultOf(scope.branches().reachedBranches());
+            }
         });
+    }
+
+    private Supplier<Collection<String>> resultOf(Collection<String> reached) {
+        List<String> ids = List.copyOf(reached.size() > MAX_REACHED ? BranchRegistry.ANY_BRANCH : reached);
+        return results.getOrLoad(ids, () -> () -> ids);
     }
 }
