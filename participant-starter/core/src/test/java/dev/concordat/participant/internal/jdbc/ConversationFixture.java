@@ -71,6 +71,7 @@ public final class ConversationFixture implements ApplicationConnection {
         doAnswer(call -> fired.add(call.<BranchKey>getArgument(0).branch() + " " + call.getArgument(1)))
                 .when(callbacks)
                 .fire(any(), anyBoolean());
+        when(callbacks.hasPending(any())).thenReturn(true);
         held = new HeldTransactions("i-1", limit, callbacks);
         Statement statement = mock();
         doAnswer(call -> send(call.getArgument(0))).when(statement).execute(anyString());

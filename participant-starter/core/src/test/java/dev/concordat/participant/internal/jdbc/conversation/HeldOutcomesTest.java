@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.verify;
-import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.internal.jdbc.ConversationFixture;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -59,7 +58,6 @@ class HeldOutcomesTest {
         BranchScope undone = ConversationFixture.call("2");
         fixture.begin(undone).commit();
         undone.enlistments().endAll(HeldEnlistment.Outcome.UNDONE);
-        when(fixture.held.callbacks().hasPending(first.key())).thenReturn(true);
         fixture.held.vote(first.key());
 
         fixture.held.fireCallbacks(first.key(), true);
