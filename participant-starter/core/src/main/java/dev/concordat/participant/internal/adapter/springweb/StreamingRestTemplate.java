@@ -45,9 +45,6 @@ public final class StreamingRestTemplate extends RestTemplate {
             ClientHttpRequest request =
                     StreamingRequest.of(factory.getDelegate().createRequest(url, method), interceptor);
             getClientHttpRequestInitializers().forEach(initializer -> initializer.initialize(request));
-            if (logger.isDebugEnabled()) {
-                logger.debug("HTTP " + method.name() + " " + url);
-            }
             return request;
         }
         return super.createRequest(url, method);

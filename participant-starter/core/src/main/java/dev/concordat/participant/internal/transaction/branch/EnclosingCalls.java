@@ -1,13 +1,13 @@
 package dev.concordat.participant.internal.transaction.branch;
 
 import dev.concordat.protocol.BranchId;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 
 /** The calls in which any of the recorded calls is directly or indirectly nested. Not thread-safe. */
 public final class EnclosingCalls {
 
-    private final Set<String> ids = new HashSet<>();
+    private final Set<String> ids = new LinkedHashSet<>();
 
     /** Adds the calls that enclose this one. */
     public void addFor(BranchId nested) {
