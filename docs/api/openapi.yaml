@@ -2082,6 +2082,8 @@ components:
         members:
         - node: n1
           role: leader
+          up: true
+        failureTolerance: 1
         log:
           lastIndex: 1
           commitIndex: 1
@@ -2100,6 +2102,9 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/MemberView"
+        failureTolerance:
+          type: integer
+          format: int32
         log:
           $ref: "#/components/schemas/LogView"
         lostUntil:
@@ -2112,6 +2117,7 @@ components:
           type: string
       required:
       - cluster
+      - failureTolerance
       - log
       - members
       - node
@@ -2887,11 +2893,17 @@ components:
       examples:
       - node: n1
         role: leader
+        up: true
       properties:
         node:
           type: string
         role:
           $ref: "#/components/schemas/MemberRole"
+        up:
+          type: boolean
+        silentSince:
+          type: string
+          format: date-time
         url:
           type: string
         matchIndex:
@@ -2905,6 +2917,7 @@ components:
       required:
       - node
       - role
+      - up
     NoContent:
       examples:
       - {}

@@ -13,7 +13,17 @@ final class ClusterReport {
     static String headline(ClusterReading cluster) {
         long up = cluster.nodes().stream().filter(NodeReading::responded).count();
         return (cluster.leader() == null ? "NO LEADER" : cluster.leader() + " leads") + ", " + up + " of "
-                + ClusterChecks.pluralize(cluster.nodes().size(), "node") + " up";
+                + ClusterChecks.pluralize(cluster.nodes().size(), "node") + " up, "
+                + describeTolerance(cluster.failureTolerance());
+    }
+
+    private static String describeTolerance(int failures) {
+        if (failures < 0) {
+            return "a majority needs " + -failures + " more";
+        }
+        return failures == 0
+                ? "survives no further failure"
+                : "survives " + ClusterChecks.pluralize(failures, "more failure");
     }
 
     static Verdict verdict(List<ClusterFinding> findings) {

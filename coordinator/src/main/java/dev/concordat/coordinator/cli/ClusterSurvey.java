@@ -68,25 +68,49 @@ final class ClusterSurvey {
         }
         JsonNode preferredView = preferredView(views);
         Levels levels = detailed ? levels(urlsByNode.values()) : Levels.UNKNOWN;
+        List<NodeReading> nodes = preferredView
+                .path("members")
+                .valueStream()
+                .gather(Gatherers.mapConcurrent(MAX_CONCURRENCY, member -> node(member, urlsByNode.get(name(member)))))
+                .toList();
         return new ClusterReading(
-                text(preferredView, "leader"),
+                leader(preferredView),
                 preferredView.path("term").asLong(0),
-                preferredView
-                        .path("members")
-                        .valueStream()
-                        .gather(Gatherers.mapConcurrent(
-                                MAX_CONCURRENCY, member -> node(member, urlsByNode.get(name(member)))))
-                        .toList(),
+                nodes,
+                failureTolerance(nodes, preferredView),
                 instant(preferredView, "lostUntil"),
                 levels.active(),
                 levels.builds());
     }
 
+    /** A voter counts if it responds both to this command and to the node that gave the view. Older versions report no {@code up}. */
+    private static int failureTolerance(List<NodeReading> nodes, JsonNode view) {
+        List<NodeReading> voters =
+                nodes.stream().filter(node -> !node.role().equals("standby")).toList();
+        long up = voters.stream()
+                .filter(node -> node.responded() && !isDown(node.node(), view))
+                .count();
+        return (int) up - (voters.size() / 2 + 1);
+    }
+
+    /** Ignores a leader that is down, because a standby keeps naming the last one. */
+    private static @Nullable String leader(JsonNode view) {
+        String leader = text(view, "leader");
+        return leader == null || isDown(leader, view) ? null : leader;
+    }
+
+    private static boolean isDown(String node, JsonNode view) {
+        return view.path("members")
+                .valueStream()
+                .anyMatch(member ->
+                        name(member).equals(node) && !member.path("up").asBoolean(true));
+    }
+
     /** Prefers the leader's view, because only the leader knows when the other nodes last responded. */
     private JsonNode preferredView(List<JsonNode> views) {
         JsonNode fallback =
-                views.stream().filter(view -> view.has("leader")).findFirst().orElse(views.getFirst());
-        String leader = text(fallback, "leader");
+                views.stream().filter(view -> leader(view) != null).findFirst().orElse(views.getFirst());
+        String leader = leader(fallback);
         for (JsonNode view : views) {
             if (view.path("node").asString("").equals(leader)) {
                 return view;

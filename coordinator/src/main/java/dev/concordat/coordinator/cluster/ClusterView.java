@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The cluster as one node sees it.
  *
  * @param leader absent while none is known
+ * @param failureTolerance how many more voters may fail; negative if this node reaches no majority
  * @param lostUntil absent if the cluster was never restored from a backup; otherwise decisions of transactions created up
  *     to then may be lost
  * @param logStartedAt decisions of older transactions may have been lost with an earlier log; absent if a version before 0.12.0
@@ -24,6 +25,7 @@ record ClusterView(
         @Nullable String leader,
         long term,
         List<MemberView> members,
+        int failureTolerance,
         LogView log,
         @Nullable Instant lostUntil,
         @Nullable Instant logStartedAt,
@@ -33,6 +35,8 @@ record ClusterView(
      * A cluster member.
      *
      * @param role {@code leader}, {@code follower} or {@code standby}
+     * @param up whether it responds to this node
+     * @param silentSince since when it has not; absent while it is up
      * @param url its URL for clients; absent until it has been announced
      * @param matchIndex last entry known to be in its log; known only on the leader
      * @param lastContactAt when it last responded; known only on the leader
@@ -41,6 +45,8 @@ record ClusterView(
     record MemberView(
             String node,
             String role,
+            boolean up,
+            @Nullable Instant silentSince,
             @Nullable String url,
             @Nullable Long matchIndex,
             @Nullable Instant lastContactAt,
@@ -61,6 +67,7 @@ record ClusterView(
                         .map(member ->
                                 view(member, status.leader(), state.nodes().find(member.node())))
                         .toList(),
+                status.failureTolerance(),
                 new LogView(indices.last(), indices.commit(), indices.applied(), indices.snapshot()),
                 lostUntil.equals(LogTime.ZERO) ? null : lostUntil.instant(),
                 logStart.equals(LogTime.ZERO) ? null : logStart.instant(),
@@ -71,6 +78,8 @@ record ClusterView(
         return new MemberView(
                 member.node(),
                 role(member, leader),
+                member.isUp(),
+                member.silentSince(),
                 announced == null ? null : announced.url(),
                 member.matchIndex(),
                 member.lastContactAt(),

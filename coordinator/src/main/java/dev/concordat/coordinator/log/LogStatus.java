@@ -26,6 +26,14 @@ public record LogStatus(
         members = List.copyOf(members);
     }
 
+    /** Returns how many more voters may fail before the majority is lost. If it is lost, -1 means that one more is needed. */
+    public int failureTolerance() {
+        List<Member> voters = members.stream()
+                .filter(member -> member.role() != RaftRole.LISTENER)
+                .toList();
+        return (int) voters.stream().filter(Member::isUp).count() - (voters.size() / 2 + 1);
+    }
+
     /** The Raft role of a node. */
     public enum RaftRole {
         LEADER,
@@ -48,13 +56,21 @@ public record LogStatus(
      * @param raftAddress its Raft host and port
      * @param matchIndex the last entry known to be in its log; available only on the leader
      * @param lastContactAt when it last responded; available only on the leader
+     * @param silentSince since when it has not responded to this node; null unless it is down
      */
     public record Member(
             String node,
             RaftRole role,
             String raftAddress,
             @Nullable Long matchIndex,
-            @Nullable Instant lastContactAt) {}
+            @Nullable Instant lastContactAt,
+            @Nullable Instant silentSince) {
+
+        /** Whether it responds to this node. */
+        public boolean isUp() {
+            return silentSince == null;
+        }
+    }
 
     /**
      * Positions in this node's log, each -1 if there is none.

@@ -25,7 +25,7 @@ class ClusterChecksTest {
     }
 
     private static ClusterReading cluster(@Nullable Instant lostUntil, NodeReading... nodes) {
-        return new ClusterReading("n1", 3, List.of(nodes), lostUntil, 2, Map.of());
+        return new ClusterReading("n1", 3, List.of(nodes), 1, lostUntil, 2, Map.of());
     }
 
     @Nested
@@ -39,7 +39,7 @@ class ClusterChecksTest {
 
         @Test
         void missingLeaderIsAViolation() {
-            ClusterReading leaderless = new ClusterReading(null, 3, List.of(ready("n1")), null, 0, Map.of());
+            ClusterReading leaderless = new ClusterReading(null, 3, List.of(ready("n1")), -1, null, 0, Map.of());
 
             assertThat(ClusterChecks.checkNodes(leaderless, NOW))
                     .singleElement()
@@ -148,6 +148,7 @@ class ClusterChecksTest {
                     "n1",
                     3,
                     List.of(),
+                    1,
                     null,
                     2,
                     Map.of("n1", new ClusterReading.Build("2.0", 3), "n2", new ClusterReading.Build("1.0", 2)));

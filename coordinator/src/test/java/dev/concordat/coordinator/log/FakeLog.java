@@ -149,7 +149,7 @@ public final class FakeLog implements ReplicatedLog {
                 raftRole,
                 term != null,
                 List.of(new LogStatus.Member(
-                        NODE, raftRole, "localhost:0", last, Instant.ofEpochMilli(clock.millis()))),
+                        NODE, raftRole, "localhost:0", last, Instant.ofEpochMilli(clock.millis()), null)),
                 new LogStatus.Indices(last, last, last, snapshot));
     }
 

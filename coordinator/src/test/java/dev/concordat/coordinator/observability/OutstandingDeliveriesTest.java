@@ -89,7 +89,7 @@ class OutstandingDeliveriesTest {
                 LogStatus.RaftRole.LEADER,
                 true,
                 Arrays.stream(matches)
-                        .map(match -> new LogStatus.Member("n", LogStatus.RaftRole.FOLLOWER, "a", match, null))
+                        .map(match -> new LogStatus.Member("n", LogStatus.RaftRole.FOLLOWER, "a", match, null, null))
                         .toList(),
                 new LogStatus.Indices(100, 100, 100, -1));
     }

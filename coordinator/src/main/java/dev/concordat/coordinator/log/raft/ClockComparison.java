@@ -13,17 +13,20 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.ratis.client.RaftClientRpc;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the other voters' system clocks every second, and sets the {@link ClusterClock}. Thread-safe. */
+/** Reads the other voters' system clocks every second, and sets the {@link ClusterClock}. The same queries, which
+ * standbys get too, keep the {@link PeerContacts} current. Thread-safe. */
 final class ClockComparison implements AutoCloseable {
 
     /** The response is the epoch milliseconds as text. No node name has this form. */
@@ -44,6 +47,7 @@ final class ClockComparison implements AutoCloseable {
     private final RaftServer.Division division;
     private final ClusterClock clock;
     private final LinearizableReader log;
+    private final PeerContacts contacts;
     private final ClientId client = ClientId.randomId();
     private final RaftClientRpc rpc;
     private final Set<RaftPeerId> inFlight = ConcurrentHashMap.newKeySet();
@@ -53,18 +57,29 @@ final class ClockComparison implements AutoCloseable {
     private volatile boolean confirmed;
     private boolean skewed;
 
-    ClockComparison(RaftServer.Division division, RaftTransport transport, ClusterClock clock, LinearizableReader log) {
+    ClockComparison(
+            RaftServer.Division division,
+            RaftTransport transport,
+            ClusterClock clock,
+            LinearizableReader log,
+            PeerContacts contacts) {
         this.division = division;
         this.clock = clock;
         this.log = log;
+        this.contacts = contacts;
         this.rpc = transport.client(client);
         this.loop = Loop.start(Thread.ofVirtual().name("clock-comparison"), this::compare);
     }
 
     private void compare() throws InterruptedException {
-        for (RaftPeer voter : division.getRaftConf().getCurrentPeers()) {
-            if (!voter.getId().equals(division.getId()) && inFlight.add(voter.getId())) {
-                Thread.ofVirtual().name("clock-query").start(() -> read(voter));
+        RaftConfiguration configuration = division.getRaftConf();
+        List<RaftPeer> members = new ArrayList<>(configuration.getAllPeers(RaftPeerRole.FOLLOWER));
+        members.addAll(configuration.getAllPeers(RaftPeerRole.LISTENER));
+        contacts.retain(members.stream().map(peer -> peer.getId().toString()).toList());
+        for (RaftPeer peer : members) {
+            if (!peer.getId().equals(division.getId()) && inFlight.add(peer.getId())) {
+                boolean isVoter = configuration.getCurrentPeers().contains(peer);
+                Thread.ofVirtual().name("clock-query").start(() -> read(peer, isVoter));
             }
         }
         update();
@@ -91,40 +106,42 @@ final class ClockComparison implements AutoCloseable {
         majority.recordReached(millis - ClusterClock.monotonicMillis());
     }
 
-    private void read(RaftPeer voter) {
+    private void read(RaftPeer peer, boolean isVoter) {
         try {
-            rpc.addRaftPeers(List.of(voter));
-            if (!confirmed) {
-                RaftClientReply agreed = query(voter, AGREED_QUERY);
+            rpc.addRaftPeers(List.of(peer));
+            if (isVoter && !confirmed) {
+                RaftClientReply agreed = query(peer, AGREED_QUERY);
                 if (agreed.isSuccess() && !agreed.getMessage().getContent().isEmpty()) {
                     recordReached(
                             Long.parseLong(agreed.getMessage().getContent().toStringUtf8()));
                 }
             }
             long sent = ClusterClock.monotonicMillis();
-            RaftClientReply reply = query(voter, QUERY);
+            RaftClientReply reply = query(peer, QUERY);
             long received = ClusterClock.monotonicMillis();
-            if (reply.isSuccess() && received - sent <= ClusterClock.TOLERANCE_MILLIS) {
+            contacts.recordResponse(peer.getId().toString(), received);
+            if (isVoter && reply.isSuccess() && received - sent <= ClusterClock.TOLERANCE_MILLIS) {
                 String text = reply.getMessage().getContent().toStringUtf8();
                 long offset = Long.parseLong(text) - (sent + received) / 2;
-                readings.put(voter.getId(), new Reading(offset, received));
+                readings.put(peer.getId(), new Reading(offset, received));
                 update();
             }
         } catch (ExecutionException | TimeoutException | RuntimeException e) {
-            LOGGER.atDebug().setCause(e).addKeyValue("node", voter.getId()).log("Could not read a node's clock");
+            LOGGER.atDebug().setCause(e).addKeyValue("node", peer.getId()).log("Could not read a node's clock");
+            contacts.recordFailure(peer.getId().toString(), ClusterClock.monotonicMillis());
             // A failed stream stays closed.
-            rpc.handleException(voter.getId(), new IOException(e), true);
+            rpc.handleException(peer.getId(), new IOException(e), true);
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
         } finally {
-            inFlight.remove(voter.getId());
+            inFlight.remove(peer.getId());
         }
     }
 
-    private RaftClientReply query(RaftPeer voter, String query)
+    private RaftClientReply query(RaftPeer peer, String query)
             throws ExecutionException, InterruptedException, TimeoutException {
         RaftClientRequest request =
-                EntrySender.localQuery(client, voter, division.getMemberId().getGroupId(), Message.valueOf(query));
+                EntrySender.localQuery(client, peer, division.getMemberId().getGroupId(), Message.valueOf(query));
         return rpc.sendRequestAsyncUnordered(request).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 

@@ -34,6 +34,7 @@ final class LogStatusReader {
     private final RaftServer.Division division;
     private final InstantSource clock;
     private final MembershipCheck membershipCheck;
+    private final PeerContacts contacts;
 
     /** Needs no shutdown, because its thread ends when it is idle. Each queued task has a waiting caller. */
     private final Executor platformThread = new ThreadPoolExecutor(
@@ -44,10 +45,12 @@ final class LogStatusReader {
             new LinkedBlockingQueue<>(),
             Thread.ofPlatform().daemon().name("log-status").factory());
 
-    LogStatusReader(RaftServer.Division division, InstantSource clock, MembershipCheck membershipCheck) {
+    LogStatusReader(
+            RaftServer.Division division, InstantSource clock, MembershipCheck membershipCheck, PeerContacts contacts) {
         this.division = division;
         this.clock = clock;
         this.membershipCheck = membershipCheck;
+        this.contacts = contacts;
     }
 
     LogStatus read() {
@@ -88,7 +91,7 @@ final class LogStatusReader {
         String node = peer.getId().toString();
         if (peer.getId().equals(division.getId()) && raftRole == RaftRole.LEADER) {
             return new Member(
-                    node, raftRole, peer.getAddress(), division.getRaftLog().getFlushIndex(), clock.instant());
+                    node, raftRole, peer.getAddress(), division.getRaftLog().getFlushIndex(), clock.instant(), null);
         }
         @Nullable Progress follower = progress.get(node);
         return new Member(
@@ -96,7 +99,10 @@ final class LogStatusReader {
                 raftRole,
                 peer.getAddress(),
                 follower == null ? null : follower.matchIndex(),
-                follower == null ? null : follower.lastContactAt());
+                follower == null ? null : follower.lastContactAt(),
+                contacts.silence(node, ClusterClock.monotonicMillis())
+                        .map(silence -> clock.instant().minus(silence))
+                        .orElse(null));
     }
 
     /** The leader's data about one follower. */

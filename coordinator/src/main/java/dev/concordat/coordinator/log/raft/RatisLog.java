@@ -104,10 +104,11 @@ public final class RatisLog implements ReplicatedLog {
         this.appender = new RetryingAppender(replica, sender, options.timing());
         this.reader = new LinearizableReader(sender, replica, options.timing().leaderTimeout(), executor);
         this.relay = new RatisRelay(division, machine, transport, executor);
+        PeerContacts contacts = new PeerContacts();
         this.clockComparison = options.clock() instanceof ClusterClock clock
-                ? new ClockComparison(division, transport, clock, reader)
+                ? new ClockComparison(division, transport, clock, reader, contacts)
                 : null;
-        this.status = new LogStatusReader(division, options.clock(), membershipCheck);
+        this.status = new LogStatusReader(division, options.clock(), membershipCheck, contacts);
         this.ratisMembership = new RatisMembership(division, transport, options.self());
         DiskMonitor disk = new DiskMonitor(options.dataDir(), options.minFreeBytes(), diskProbe, vitals);
         HeapMonitor heap = new HeapMonitor(vitals.heapProbe(), vitals);
