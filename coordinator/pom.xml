@@ -237,11 +237,43 @@
       <!-- The manual, which every node serves. -->
       <resource>
         <directory>../docs</directory>
-        <includes>
-          <include>*.md</include>
-          <include>*/*.md</include>
-        </includes>
+        <excludes>
+          <exclude>**/target/**</exclude>
+          <exclude>**/node_modules/**</exclude>
+          <exclude>**/__pycache__/**</exclude>
+          <exclude>**/package-lock.json</exclude>
+          <exclude>examples/*/build/**</exclude>
+          <exclude>spec/src/**</exclude>
+        </excludes>
         <targetPath>concordat-docs</targetPath>
+      </resource>
+      <!-- The other files that the manual links to; ManualTest names a missing one. Nodes serve them without
+           authentication, so no pattern may match a file that operators fill with credentials. -->
+      <resource>
+        <directory>..</directory>
+        <includes>
+          <include>README.md</include>
+          <include>CHANGELOG.md</include>
+          <include>CONTRIBUTING.md</include>
+          <include>coordinator/deploy/kubernetes/*.yaml</include>
+          <include>coordinator/deploy/kubernetes/*.sh</include>
+          <include>coordinator/deploy/kubernetes/example/*.yaml</include>
+          <include>coordinator/deploy/monitoring/**/*.json</include>
+          <include>coordinator/deploy/monitoring/**/alerts.yml</include>
+          <include>coordinator/deploy/systemd/*.service</include>
+          <include>coordinator/src/*/java/**/package-info.java</include>
+          <include>coordinator/src/test/resources/*.txt</include>
+          <include>sample-bank/README.md</include>
+          <include>sample-bank/*/README.md</include>
+          <include>sample-bank/*/Dockerfile</include>
+          <include>verification/*.md</include>
+          <include>verification/*.txt</include>
+          <include>verification/*/README.md</include>
+          <include>verification/*/src/*/java/**/package-info.java</include>
+          <include>verification/features/src/test/java/**/FileResource.java</include>
+          <include>verification/soak/src/test/java/**/SoakIT.java</include>
+        </includes>
+        <targetPath>concordat-docs/project</targetPath>
       </resource>
     </resources>
     <plugins>

@@ -1,57 +1,58 @@
 package dev.concordat.coordinator.docs;
 
 import java.net.URI;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
 import org.commonmark.node.AbstractVisitor;
 import org.commonmark.node.Image;
 import org.commonmark.node.Link;
 import org.commonmark.node.Node;
 
-/**
- * Rewrites repository links to links on this node. Links to files that a node does not serve become plain text, and
- * images are removed.
- */
+/** Rewrites links and images from repository paths to URLs on this node. One whose file is not packaged becomes its text. */
 final class LinkRewriter extends AbstractVisitor {
 
-    private final String page;
-    private final Predicate<String> served;
+    private static final String DOCS = "/docs/";
 
-    /**
-     * Creates the visitor.
-     *
-     * @param page the path of the page that contains the links
-     * @param served whether a page with a given path exists
-     */
-    LinkRewriter(String page, Predicate<String> served) {
-        this.page = page;
-        this.served = served;
+    /** The page's path from the repository's root. */
+    private final URI page;
+
+    private final ManualFiles files;
+
+    /** Creates the visitor for the page that has the given path among the files. */
+    LinkRewriter(String path, ManualFiles files) {
+        this.page = URI.create(
+                path.startsWith(ManualFiles.PROJECT)
+                        ? "/" + path.substring(ManualFiles.PROJECT.length())
+                        : DOCS + path);
+        this.files = files;
     }
 
     @Override
     public void visit(Link link) {
         visitChildren(link);
-        String target = link.getDestination();
-        if (target.startsWith("https://")) {
-            return;
-        }
-        String file = target.split("#", 2)[0];
-        String path = file.isEmpty() ? page : URI.create(page).resolve(file).toString();
-        if (served.test(path)) {
-            link.setDestination(DocsRenderer.BASE_PATH + path + target.substring(file.length()));
-        } else {
-            replaceWithText(link);
-        }
+        rewrite(link, link.getDestination(), link::setDestination);
     }
 
     @Override
     public void visit(Image image) {
-        image.unlink();
+        rewrite(image, image.getDestination(), image::setDestination);
     }
 
-    private static void replaceWithText(Link link) {
-        for (Node child = link.getFirstChild(); child != null; child = link.getFirstChild()) {
-            link.insertBefore(child);
+    private void rewrite(Node node, String target, Consumer<String> setTarget) {
+        if (target.matches("[a-z]+:.*")) {
+            return;
         }
-        link.unlink();
+        String file = target.split("#", 2)[0];
+        String resolved = (file.isEmpty() ? page : page.resolve(file)).getPath();
+        String path = resolved.startsWith(DOCS)
+                ? resolved.substring(DOCS.length())
+                : ManualFiles.PROJECT + resolved.substring(1);
+        if (files.exists(path)) {
+            setTarget.accept(DocsRenderer.BASE_PATH + path + target.substring(file.length()));
+            return;
+        }
+        for (Node child = node.getFirstChild(); child != null; child = node.getFirstChild()) {
+            node.insertBefore(child);
+        }
+        node.unlink();
     }
 }

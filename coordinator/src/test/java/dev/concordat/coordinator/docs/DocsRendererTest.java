@@ -3,18 +3,20 @@ package dev.concordat.coordinator.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.web.problem.Problem;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.core.io.ByteArrayResource;
+import org.springframework.core.io.Resource;
 
 /** Checks that every problem type is documented, and how pages are rendered. */
 class DocsRendererTest {
@@ -22,7 +24,7 @@ class DocsRendererTest {
     private static final Path STARTER = Path.of("..", "participant-starter", "core", "src", "main", "java");
     private static final Pattern PROBLEM_OF_A_SERVICE = Pattern.compile("new Problem\\(\\s*[^,]+,\\s*\"([a-z-]+)\"");
 
-    private final DocsRenderer docsRenderer = DocsRenderer.fromClasspath();
+    private final DocsRenderer docsRenderer = new DocsRenderer(ManualFiles.fromClasspath());
 
     @ParameterizedTest
     @EnumSource(Problem.class)
@@ -49,26 +51,48 @@ class DocsRendererTest {
     }
 
     @Test
-    void linksToPackagedPagesStayOnTheNodeAndOthersBecomeText() {
-        String body = docsRenderer.page("contract.md").orElseThrow().body();
+    void linksAndImagesStayOnTheNodeAndThoseWithoutAFileBecomeText() {
+        String body = render("""
+                [a](../other.md#part) [b](../../README.md) ![c](../images/c.png) [d](../images) [e](https://example.com/) [f](gone.md)
+                """);
 
         assertThat(body)
-                .contains("<a href=\"/concordat/docs/reference/problems.md\">explains it</a>")
-                .contains("openapi.yaml")
-                .doesNotContain("openapi.yaml\">");
+                .contains(
+                        "href=\"" + DocsRenderer.BASE_PATH + "other.md#part\"",
+                        "href=\"" + DocsRenderer.BASE_PATH + "project/README.md\"",
+                        "src=\"" + DocsRenderer.BASE_PATH + "images/c.png\"",
+                        "href=\"" + DocsRenderer.BASE_PATH + "images\"",
+                        "href=\"https://example.com/\"")
+                .endsWith("</a> f</p>\n");
     }
 
     @Test
-    void omitsImagesBecauseTheyAreNotPackaged() {
-        DocsRenderer one = new DocsRenderer(name ->
-                new ByteArrayInputStream("# Page\n\n![A picture](images/a.png) text".getBytes(StandardCharsets.UTF_8)));
+    void removesCommentsAndEscapesOtherHtml() {
+        assertThat(render("<!-- block -->\n\na<!-- inline --> <b>")).isEqualTo("<p>a &lt;b&gt;</p>\n");
+    }
 
-        assertThat(one.page("page.md").orElseThrow().body()).contains("text").doesNotContain("picture");
+    @Test
+    void cellsCarryTheTitlesOfTheirColumns() {
+        assertThat(render("| a | the `b` column |\n|---|---|\n| 1 | 2 |"))
+                .contains("<td data-label=\"the b column\">2</td>");
+    }
+
+    private static String render(String markdown) {
+        Resource file = new ByteArrayResource(markdown.getBytes(StandardCharsets.UTF_8));
+        ManualFiles files = new ManualFiles(
+                Map.of("using/page.md", file, "other.md", file, "images/c.png", file, "project/README.md", file));
+        return new DocsRenderer(files).page("page.md").orElseThrow().body();
     }
 
     @Test
     void servesNoOtherResource() {
-        assertThat(Stream.of("../pom.xml", "adr", "../README.md", "", "nothing.md", "README.MD", "%2e%2e/README.md"))
+        assertThat(Stream.of(
+                        "../pom.xml",
+                        "../application.yaml",
+                        "../README.md",
+                        "nothing.md",
+                        "README.MD",
+                        "%2e%2e/README.md"))
                 .allSatisfy(name -> assertThat(docsRenderer.page(name)).isEmpty());
     }
 

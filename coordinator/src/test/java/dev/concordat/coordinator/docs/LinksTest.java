@@ -69,7 +69,8 @@ class LinksTest {
             "docs/operations.md, Replace a node",
             "docs/operations.md, Upgrade");
 
-    private final DocsRenderer node = DocsRenderer.fromClasspath();
+    private final ManualFiles packaged = ManualFiles.fromClasspath();
+    private final DocsRenderer node = new DocsRenderer(packaged);
     private final List<Path> files = files();
     private final Map<Path, String> renderedFiles = new HashMap<>();
     private final Map<String, Optional<String>> servedPages = new HashMap<>();
@@ -157,9 +158,10 @@ class LinksTest {
 
     private boolean isServed(String target) {
         String[] parts = target.split("#", 2);
-        return served(parts[0])
-                .filter(html -> parts.length == 1 || hasAnchor(html, parts[1]))
-                .isPresent();
+        Optional<String> page = served(parts[0]);
+        return parts.length == 1
+                ? page.isPresent() || packaged.exists(parts[0])
+                : page.filter(html -> hasAnchor(html, parts[1])).isPresent();
     }
 
     private static boolean hasAnchor(String html, String anchor) {

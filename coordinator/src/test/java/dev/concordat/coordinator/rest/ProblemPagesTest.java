@@ -10,6 +10,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that a problem's type URL opens without authentication. */
 @SequentialApplicationTests
@@ -49,5 +51,28 @@ class ProblemPagesTest {
         assertThat(node.get("/concordat/docs/operating/runbook.md").response().body())
                 .contains("id=\"nobody-leads\"");
         assertThat(node.get("/concordat/problems/no-such").slug()).isEqualTo("not-found");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/concordat/docs, 200, text/html",
+        "/concordat/docs/, 200, text/html",
+        "/concordat/docs/examples, 200, text/html",
+        "/concordat/docs/project/README.md, 200, text/html",
+        "/concordat/docs/api/openapi.yaml, 200, text/plain",
+        "/concordat/docs/images/console-overview.png, 200, image/png",
+        "/concordat/docs/nothing, 404, text/html"
+    })
+    void servesTheManualWithoutAToken(String path, int status, String type) {
+        Response response = node.get(path);
+
+        assertThat(response.status()).isEqualTo(status);
+        assertThat(response.response().headers().firstValue("Content-Type").orElseThrow())
+                .startsWith(type);
+    }
+
+    @Test
+    void rootLeadsToTheConsole() {
+        assertThat(node.get("/").response().headers().firstValue("Location")).hasValue("/console");
     }
 }

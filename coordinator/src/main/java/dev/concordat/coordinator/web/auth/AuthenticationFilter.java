@@ -48,7 +48,7 @@ final class AuthenticationFilter extends OncePerRequestFilter {
             "/console",
             "/favicon.ico",
             "/concordat/problems/",
-            "/concordat/docs/");
+            "/concordat/docs");
 
     private static final Pattern TICKET_CHECK = Pattern.compile("/v1/transactions/[^/]+/ticket");
 
@@ -123,8 +123,9 @@ final class AuthenticationFilter extends OncePerRequestFilter {
 
     /** The raw and the normalized path must both match, so that no spelling of a path bypasses this filter. */
     private static boolean isPublicPath(HttpServletRequest request) {
-        return PUBLIC_PATHS.stream()
-                .anyMatch(prefix -> request.getRequestURI().startsWith(prefix)
-                        && request.getServletPath().startsWith(prefix));
+        return request.getRequestURI().equals("/")
+                || PUBLIC_PATHS.stream()
+                        .anyMatch(prefix -> request.getRequestURI().startsWith(prefix)
+                                && request.getServletPath().startsWith(prefix));
     }
 }
