@@ -2,8 +2,9 @@
 
 import * as api from './api.js'
 import { html, nothing } from './lit.js'
+import { confirm } from './confirm.js'
 import { errorInWords, isOpen, orderOf } from './explain.js'
-import { ask, forOperators, icon, toast } from './ui.js'
+import { ask, forOperators, icon, label, toast } from './ui.js'
 
 const RETRIES_AT_ONCE = 8
 
@@ -11,15 +12,14 @@ const ANSWER_CHECKS = 8
 const ANSWER_PAUSE = 500
 
 /**
- * Retries a transaction and polls for the result. Returns null if it completed, otherwise the reason why it is still
- * open.
+ * Polls for the result of a retry. Returns null if the transaction completed, otherwise the reason why it is still open.
+ * @param asked the response to the retry
  */
-async function answer(id) {
-  const asked = await api.retry(id)
+async function answer(asked) {
   const before = new Map(asked.branches.map(branch => [branch.branch, branch.attempts]))
   for (let check = 0; check < ANSWER_CHECKS; check++) {
     await new Promise(resolve => { setTimeout(resolve, ANSWER_PAUSE) })
-    const open = (await api.get(`/v1/transactions/${id}`)).branches.filter(isOpen)
+    const open = (await api.get(`/v1/transactions/${asked.transaction}`)).branches.filter(isOpen)
     if (!open.length) {
       return null
     }
@@ -35,19 +35,23 @@ async function answer(id) {
 export async function retry(ids) {
   const left = [...new Set(ids)]
   const all = left.length
+  const failures = []
   const obstacles = []
   const work = async () => {
     for (let id = left.pop(); id !== undefined; id = left.pop()) {
-      const obstacle = await answer(id).catch(problem => problem.message)
+      const asked = await api.retry(id).catch(problem => { failures.push(problem) })
+      const obstacle = asked && await answer(asked).catch(problem => `The result is unknown: ${problem.message}`)
       if (obstacle) {
         obstacles.push(obstacle)
       }
     }
   }
   await Promise.all(Array.from({ length: RETRIES_AT_ONCE }, work))
-  const ended = all - obstacles.length
-  const result = all === 1 ? '' : ` ${ended} of ${all} have completed.`
-  if (obstacles.length) {
+  const result = all === 1 ? '' : ` ${all - failures.length - obstacles.length} of ${all} have completed.`
+  if (failures.length) {
+    const which = all === 1 ? 'The retry' : `${failures.length} of ${all} retries`
+    toast(`${which} failed.${result} ${failures[0].message}`, 'bad')
+  } else if (obstacles.length) {
     toast(`Retried.${result} ${obstacles[0]}`, 'warn')
   } else {
     toast(all === 1 ? 'Retried: the transaction has completed.' : 'Retried: all transactions have completed.')
@@ -67,22 +71,14 @@ export const resolveButton = (transaction, branch, text, done = () => {}) => for
 
 export const abortButton = open => forOperators(html`<button @click=${() => abort(open)}>Abort …</button>`)
 
-async function abort({ transaction, name }) {
-  const confirmed = await ask(close => html`<form @submit=${event => { event.preventDefault(); close(true) }}>
-    <h2 id="dialog-title" tabindex="-1">Abort this transaction?</h2>
-    <blockquote>${name ?? nothing} <code>${transaction}</code></blockquote>
-    <p>None of its branches takes effect, and an initiator that is still running fails. Writes outside the transaction remain.</p>
-    <div class="buttons">
-      <button type="button" @click=${() => close(false)}>Cancel</button>
-      <button type="submit" class="danger">Yes, abort it</button>
-    </div>
-  </form>`)
-  if (confirmed) {
-    await api.abort(transaction).then(
-      () => toast('Aborted. Running instances release their locks within seconds.'),
-      problem => toast(problem.message, 'bad'))
-  }
-}
+const abort = open => confirm('Abort this transaction?', html`
+  <blockquote>${open.name ?? nothing} ${label(open)} <code>${open.transaction}</code></blockquote>
+  <p>${open.saga ? 'Its steps are cancelled, last first' : 'None of its branches takes effect'}, and an initiator that is still running fails.
+    Writes outside the transaction remain.</p>`,
+'Yes, abort it', async ({ reason }) => {
+  await api.abort(open.transaction, reason)
+  return 'The abort is decided. Each service executes it when it receives the decision.'
+}, 'danger')
 
 /** Ignores further clicks while the work runs, without removing the focus from the button. */
 async function busy(button, work) {
@@ -127,6 +123,9 @@ async function resolve(transaction, branch) {
         close(true)
       } catch (problem) {
         set({ sending: false, problem })
+        if (!document.querySelector('dialog')) {
+          toast(problem.message, 'bad')
+        }
       }
     }
     const submit = event => {
@@ -143,7 +142,7 @@ async function resolve(transaction, branch) {
       ${given.asked ? confirmation(transaction, branch, given) : questions(transaction, branch, given, set)}
       ${given.problem ? html`<p class="problem" role="alert">${icon('triangle')} ${given.problem.message}</p>` : nothing}
       <div class="buttons">
-        <button type="button" @click=${() => (given.asked ? set({ asked: false }) : close(false))}>${given.asked ? 'Back' : 'Cancel'}</button>
+        <button type="button" ?disabled=${given.sending} @click=${() => (given.asked ? set({ asked: false }) : close(false))}>${given.asked ? 'Back' : 'Cancel'}</button>
         <button type="submit" class=${given.asked ? 'danger' : 'primary'} ?disabled=${given.sending}>${given.asked ? `Yes, record it as ${given.outcome}` : 'Continue'}</button>
       </div>
     </form>`

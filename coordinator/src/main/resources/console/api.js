@@ -6,7 +6,7 @@ export const token = () => sessionStorage.getItem(KEY)
 export const forgetToken = () => sessionStorage.removeItem(KEY)
 export const keepToken = value => sessionStorage.setItem(KEY, value)
 
-/** An error response (RFC 9457), or the absence of a response. */
+/** An error response (RFC 9457), or the absence of a response, which has the status 0. */
 export class Problem extends Error {
   /** @param page this node's page that explains the problem, if there is one */
   constructor(status, slug, title, detail, page) {
@@ -24,22 +24,50 @@ export async function problemOf(response) {
   return new Problem(response.status, slug, body.title ?? `Status ${response.status}`, body.detail ?? '', type.startsWith('/concordat/problems/') ? type : undefined)
 }
 
-async function call(method, path, body) {
-  const init = { method, headers: headers(), cache: 'no-store', signal: AbortSignal.timeout(20_000) }
+let tokenRejected = () => {}
+
+/** Sets the callback for a request whose token is missing, or no longer valid. */
+export const onTokenRejected = callback => { tokenRejected = callback }
+
+const READ_TIMEOUT = 20_000
+/** Longer than a change of the members may take. */
+const WRITE_TIMEOUT = 40_000
+
+const noResponse = method => new Problem(0, 'no-answer', 'No response', method === 'GET'
+  ? 'This node did not respond.'
+  : 'This node did not respond, so the result is unknown. The request is not sent again: check the current state before you repeat it.')
+
+/**
+ * Sends a request once. Every failure is a `Problem`.
+ * @param read receives the response, and a function that lifts the timeout for a long body
+ */
+async function call(method, path, body, read = response => response.json()) {
+  const sent = token()
+  const stop = new AbortController()
+  const timer = setTimeout(() => stop.abort(), method === 'GET' ? READ_TIMEOUT : WRITE_TIMEOUT)
+  const init = { method, headers: headers(), cache: 'no-store', signal: stop.signal }
+  if (method !== 'GET') {
+    // Without tokens, only this header distinguishes an operator from an application.
+    init.headers['Concordat-Operator'] = 'true'
+  }
   if (body !== undefined) {
     init.headers['Content-Type'] = 'application/json'
     init.body = JSON.stringify(body)
   }
-  let response
   try {
-    response = await fetch(path, init)
-  } catch {
-    throw new Problem(0, 'no-answer', 'No answer', 'This node does not respond. The request is retried automatically.')
-  }
-  if (!response.ok) {
+    const response = await fetch(path, init)
+    if (response.ok) {
+      return await read(response, () => clearTimeout(timer))
+    }
+    if (response.status === 401 && sent === token()) {
+      tokenRejected()
+    }
     throw await problemOf(response)
+  } catch (failed) {
+    throw failed instanceof Problem ? failed : noResponse(method)
+  } finally {
+    clearTimeout(timer)
   }
-  return response
 }
 
 /** Appends the non-empty parameters to a path. */
@@ -48,18 +76,18 @@ export function query(path, parameters) {
   return given.length ? `${path}?${new URLSearchParams(given)}` : path
 }
 
-export const get = async path => (await call('GET', path)).json()
-export const post = async (path, body) => (await call('POST', path, body)).json()
+export const get = path => call('GET', path)
+export const post = (path, body) => call('POST', path, body)
 
-/** Downloads a file that requires the token, which a plain link could not send. */
-export async function download(path) {
-  const response = await call('GET', path)
+/** Downloads a file that requires the token, which a plain link could not send. Only a complete file is saved. */
+export const download = path => call('GET', path, undefined, async (response, liftTimeout) => {
+  liftTimeout()
   const name = /filename="?([^";]+)/.exec(response.headers.get('Content-Disposition') ?? '')?.[1] ?? 'download'
   const address = URL.createObjectURL(await response.blob())
   Object.assign(document.createElement('a'), { href: address, download: name }).click()
   setTimeout(() => URL.revokeObjectURL(address), 60_000)
   return name
-}
+})
 
 const at = id => `/v1/transactions/${encodeURIComponent(id)}`
 
@@ -75,15 +103,15 @@ export const deadlocks = async () => (await get('/v1/deadlocks')).items
 export const cluster = () => get('/v1/cluster')
 export const undecided = async () => (await get('/v1/undecided')).items
 export const unlisted = async id => (await get(`${at(id)}/unlisted`)).items
-export const abort = id => post(`${at(id)}/abort`, { reason: 'aborted from the console' })
+export const abort = (id, reason) => post(`${at(id)}/abort`, { reason: reason || 'from the console' })
 export const retry = id => post(`${at(id)}/retry`)
 export const resolve = (id, branch, outcome, reason) =>
   post(`${at(id)}/branches/${encodeURIComponent(branch)}/resolve`, { outcome, reason })
 const member = (node, reason) => query(`/v1/cluster/members/${encodeURIComponent(node)}`, { reason })
 
 export const handOver = (node, reason) => post(query('/v1/cluster/leader', { reason }), { node })
-export const removeMember = async (node, reason) => { await call('DELETE', member(node, reason)) }
-export const seatMember = async (node, reason, seat) => { await call('PUT', member(node, reason), seat) }
+export const removeMember = (node, reason) => call('DELETE', member(node, reason))
+export const seatMember = (node, reason, seat) => call('PUT', member(node, reason), seat)
 
 /** Lists finished transactions. */
 export const history = filter => get(query('/v1/history', filter))

@@ -4,10 +4,10 @@
  */
 
 import * as api from './api.js'
-import { html, nothing, render } from './lit.js'
+import { html, keyed, nothing, render } from './lit.js'
 import { again, follow, live } from './live.js'
-import { since, plural } from './format.js'
-import { icon } from './ui.js'
+import { plural } from './format.js'
+import { banner, isStale, leaderInWords } from './health.js'
 import signIn from './pages/sign-in.js'
 import overview from './pages/overview.js'
 import inDoubt from './pages/in-doubt.js'
@@ -48,7 +48,9 @@ function paint() {
 function draw() {
   const locked = live.state === 'locked'
   const shown = locked ? gate : page
-  render(shown.view(), main)
+  // A new page gets new elements, because reused inputs would keep what was typed into the previous one.
+  render(keyed(shown, shown.view()), main)
+  document.body.classList.toggle('stale', isStale())
   render(nodeLine(), document.getElementById('node'))
   render(banner(), document.getElementById('banner'))
   const stuck = live.stuck?.transactions ?? 0
@@ -64,6 +66,9 @@ function draw() {
   if (live.stuck && news.textContent !== said) {
     news.textContent = said
   }
+  if (locked) {
+    document.querySelector('dialog')?.dispatchEvent(new Event('cancel'))
+  }
   if (locked && !main.contains(document.activeElement)) {
     main.querySelector('input').focus()
   }
@@ -72,12 +77,12 @@ function draw() {
 
 function nodeLine() {
   const { pulse, viewer } = live
-  if (!pulse) {
+  if (!pulse || live.state === 'locked') {
     return nothing
   }
   return html`
     <p><span class="dot ${live.state}"></span><span class="how">${live.state === 'live' ? 'Live from' : 'Last seen:'}</span> <strong>${pulse.node}</strong></p>
-    <p class="muted">${pulse.leader ? (pulse.leader === pulse.node ? 'It leads the cluster.' : `${pulse.leader} leads the cluster.`) : 'There is no leader.'}</p>
+    <p class="muted">${live.state === 'live' ? leaderInWords(pulse) : nothing}</p>
     <p><a href="/concordat/docs/runbook.md">Runbook</a></p>
     ${api.token() ? html`<p><span class="who">${viewer?.name ?? nothing}</span> <button class="link" @click=${signOut}>Sign out</button></p>` : nothing}`
 }
@@ -85,22 +90,6 @@ function nodeLine() {
 function signOut() {
   api.forgetToken()
   location.reload()
-}
-
-const notice = (tone, headline, text) => html`
-  <div class="callout ${tone}">${icon('triangle')}<div><strong>${headline}</strong><p>${text}</p></div></div>`
-
-function banner() {
-  if (live.state === 'lost' && Date.now() - live.since > 1_000) {
-    return notice('alarm', 'This node does not respond.', html`What you see is ${live.pulse ? html`as it was ${since(live.pulse.at)} ago` : 'not loaded yet'}. The console retries automatically; you can also open the console of another node.`)
-  }
-  if (live.state === 'full') {
-    return notice('warning', 'No live figures.', 'This node has reached its limit of console viewers. Use the console of another node, or close one you do not need.')
-  }
-  if (live.state === 'live' && !live.pulse.leader) {
-    return notice('alarm', 'There is no leader.', html`Nothing can be decided until a majority of the nodes can talk to each other. What is decided stays decided. See <a href="/console/cluster">which nodes are missing</a>.`)
-  }
-  return nothing
 }
 
 /** Moves the focus to the heading, so that screen reader and keyboard users start a new page at its top. */
@@ -171,3 +160,5 @@ document.addEventListener('visibilitychange', () => document.hidden || poll(page
 main.replaceChildren()
 show(false)
 follow(paint)
+// Ages and the warning about a silent node depend on the time alone.
+setInterval(paint, 1_000)

@@ -38,7 +38,7 @@ export function deeds() {
   let asked = 0
   return {
     async poll() {
-      if (Date.now() - asked < PAUSE || !(await viewer)?.history) {
+      if (Date.now() - asked < PAUSE || !(await viewer())?.history) {
         return
       }
       asked = Date.now()

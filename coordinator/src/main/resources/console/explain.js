@@ -48,7 +48,7 @@ const REASONS = {
   deadlock: 'it was chosen as the victim of a deadlock',
 }
 
-const START = who => `Start ${who}, or fix its network. It then receives the decision automatically, within 30 seconds.`
+const START = who => `Start ${who}, or fix its network. It then receives the decision automatically.`
 
 /** Maps the coordinator's delivery errors to an explanation and a remedy. */
 const ERRORS = [
@@ -126,7 +126,7 @@ function undecided(transaction, now) {
       tone: 'warning',
       headline: 'It is not suspended, and its request may have died.',
       meaning: 'No other request can resume it, and its steps stay in effect until its deadline.',
-      next: 'Check whether the request is still running. If it is not, cancel the steps with the command abort.',
+      next: 'Check whether the request is still running. If it is not, abort the saga to cancel its steps.',
       act: false,
     }
   }
@@ -193,6 +193,9 @@ export function explainMiscount(transaction) {
 
 /** Returns why it was aborted. An initiator that requests an abort puts its own reason before the detail. */
 function reasonInWords(transaction) {
+  if (transaction.abortedBy) {
+    return `the operator ${transaction.abortedBy} requested it`
+  }
   // A summary lacks the detail that distinguishes these two.
   if (transaction.summary && transaction.reason === 'vote-refused') {
     return 'a branch could not commit, or the number of calls was wrong'

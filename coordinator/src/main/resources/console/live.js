@@ -5,7 +5,7 @@
  * back/forward cache has no feed, and only the pages shown last keep theirs open. Other visible pages fetch single frames.
  */
 
-import { headers, problemOf } from './api.js'
+import { forgetToken, headers, onTokenRejected, problemOf, token } from './api.js'
 
 const KEPT = 300
 /** The silence after which the feed counts as lost. Frames arrive every second. */
@@ -22,8 +22,10 @@ export const live = {
   state: 'connecting',
   /** why the token was rejected; null if none was sent */
   refusal: null,
-  /** when the state began, by this browser's clock */
-  since: Date.now(),
+  /** the node's error response to the last request for the feed, if it sent one */
+  problem: null,
+  /** when the last frame arrived, by this browser's clock */
+  heard: Date.now(),
   viewer: null,
   pulse: null,
   stuck: null,
@@ -36,8 +38,10 @@ export const live = {
 export const now = () => Date.now() + live.ahead
 
 let greet
-/** Resolves to the current viewer when the node sends it, or to null if the node does not. */
-export const viewer = new Promise(resolve => { greet = resolve })
+const greeted = new Promise(resolve => { greet = resolve })
+
+/** Returns the current viewer once the node has sent it, or null if the node does not. */
+export const viewer = () => greeted.then(() => live.viewer)
 
 let changed = () => {}
 let wake = () => {}
@@ -53,17 +57,18 @@ const streams = () => newer.size < STREAMS
 function become(state) {
   if (live.state !== state) {
     live.state = state
-    live.since = Date.now()
     changed()
   }
 }
 
 const handlers = {
-  viewer: who => { live.viewer = who; greet(who) },
+  viewer: who => { live.viewer = who; greet() },
   past: past => { live.past = past },
   stuck: stuck => { live.stuck = stuck },
   pulse: pulse => {
     live.pulse = pulse
+    live.heard = Date.now()
+    live.problem = null
     live.ahead = Date.parse(pulse.at) - Date.now()
     if (pulse.second.at !== live.past.at(-1)?.at) {
       live.past = [...live.past, pulse.second].slice(-KEPT)
@@ -81,18 +86,39 @@ function take(event) {
   }
 }
 
+/** Returns to the sign-in. */
+function lock(refusal) {
+  live.refusal = refusal
+  forgetToken()
+  hangUp()
+  become('locked')
+}
+
+function lockForInvalidToken() {
+  if (live.state !== 'locked') {
+    lock(token() ? 'This cluster no longer accepts your token. It was revoked, or has expired.' : null)
+  }
+}
+
 async function listen() {
+  const heard = live.heard
   const stop = new AbortController()
   let deliberate = false
   hangUp = () => { deliberate = true; stop.abort() }
   let watch = setTimeout(() => stop.abort(), SILENCE)
-  setTimeout(() => deliberate || greet(null), 3_000)
+  setTimeout(() => deliberate || greet(), 3_000)
   try {
     const response = await fetch('/console/live', { headers: headers(), cache: 'no-store', signal: stop.signal })
     if (!response.ok) {
       const problem = await problemOf(response)
-      live.refusal = problem.status === 403 ? problem.message : null
-      become([401, 403].includes(problem.status) ? 'locked' : problem.slug === 'overloaded' ? 'full' : 'lost')
+      if (problem.status === 401) {
+        lockForInvalidToken()
+      } else if (problem.status === 403) {
+        lock(problem.message)
+      } else {
+        live.problem = problem.slug ? problem : null
+        become(problem.slug === 'overloaded' ? 'full' : 'lost')
+      }
       return
     }
     const reader = response.body.pipeThrough(new TextDecoderStream()).getReader()
@@ -100,6 +126,9 @@ async function listen() {
     for (;;) {
       const { value, done } = await reader.read()
       if (done) {
+        if (live.heard === heard) {
+          become('lost')
+        }
         return
       }
       clearTimeout(watch)
@@ -114,6 +143,7 @@ async function listen() {
     }
   } catch {
     if (!deliberate) {
+      live.problem = null
       become('lost')
     }
   } finally {
@@ -145,12 +175,13 @@ const pause = () => (!streams() ? POLL : live.state === 'live' ? PAUSE / 10 : PA
 /** Follows the feed while the page is visible, and invokes the callback after each change. */
 export async function follow(callback) {
   changed = callback
+  onTokenRejected(lockForInvalidToken)
   document.addEventListener('visibilitychange', () => (document.hidden ? hidden() : shown()))
   addEventListener('pagehide', hidden)
   addEventListener('pageshow', shown)
   shown()
   for (;;) {
-    if (channel) {
+    if (channel && live.state !== 'locked') {
       await listen()
     }
     await new Promise(resolve => {
@@ -165,6 +196,7 @@ export async function follow(callback) {
 
 /** Reconnects immediately with the current token. */
 export function again() {
+  live.refusal = null
   become('connecting')
   wake()
 }

@@ -2,44 +2,10 @@
 
 import * as api from './api.js'
 import { html, nothing } from './lit.js'
-import { ask, icon, toast } from './ui.js'
-
-/**
- * A confirmation dialog that runs one action, and stays open if the action is rejected.
- * @param work receives the form's values and returns the message to display
- */
-function confirm(title, body, agreement, work, tone = 'primary') {
-  let sending = false
-  let problem = null
-  return ask((close, repaint) => {
-    const submit = async event => {
-      event.preventDefault()
-      const given = Object.fromEntries(new FormData(event.target))
-      sending = true
-      repaint()
-      try {
-        toast(await work(given))
-        close(true)
-      } catch (failed) {
-        sending = false
-        problem = failed
-        repaint()
-      }
-    }
-    return html`<form @submit=${submit}>
-      <h2 id="dialog-title">${title}</h2>
-      ${body}
-      <label class="field">Why <input name="reason" maxlength="200" autocomplete="off">
-        <span class="hint">Optional; stored together with your name.</span></label>
-      ${problem ? html`<p class="problem" role="alert">${icon('triangle')} ${problem.message}</p>` : nothing}
-      <div class="buttons"><button type="button" @click=${() => close(false)}>Cancel</button>
-        <button class=${tone} ?disabled=${sending}>${sending ? 'One moment …' : agreement}</button></div>
-    </form>`
-  })
-}
+import { confirm } from './confirm.js'
 
 export const handOver = node => confirm(`Make ${node} the leader?`, html`
-  <p>New decisions wait for well under a second while it takes over. Nothing is lost, and you can transfer leadership back.</p>`,
+  <p>New decisions wait while it takes over, normally for less than a second. Nothing is lost, and you can transfer leadership back.</p>`,
 `Transfer leadership to ${node}`, async ({ reason }) => {
   await api.handOver(node, reason)
   return `${node} leads now.`

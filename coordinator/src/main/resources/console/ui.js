@@ -11,6 +11,7 @@ const SHAPES = {
   half: svg`<circle cx="8" cy="8" r="6.2" class="line"/><path d="M8 1.8a6.2 6.2 0 0 1 0 12.4z" fill="currentColor"/>`,
   triangle: svg`<path d="M8 1.2L15.4 14.4H.6z" fill="currentColor" stroke="currentColor" stroke-linejoin="round"/><path d="M8 5.6v4.2M8 11.6v1" class="cut"/>`,
   hand: svg`<rect x="1.8" y="1.8" width="12.4" height="12.4" rx="2.5" class="line"/><path d="M5 8.2l2.2 2.3L11.2 5.6" class="line"/>`,
+  pause: svg`<circle cx="8" cy="8" r="6.2" class="line"/><path d="M6.4 5.6v4.8M9.6 5.6v4.8" class="line"/>`,
   dash: svg`<circle cx="8" cy="8" r="6.2" class="line"/><path d="M5 8h6" class="line"/>`,
 }
 
@@ -19,6 +20,7 @@ export const icon = (shape, tone = '') => html`<svg class="icon ${tone}" viewBox
 /** Each state has a shape, a word and a colour; any two of them identify it. */
 const STATES = {
   active: ['ring', 'info', 'active'],
+  suspended: ['pause', 'info', 'suspended'],
   committing: ['half', 'info', 'committing'],
   committed: ['check', 'good', 'committed'],
   aborting: ['half', 'info', 'aborting'],
@@ -33,6 +35,7 @@ const STATES = {
   down: ['cross', 'bad', 'down'],
   leader: ['check', 'good', 'leader'],
   follower: ['ring', 'plain', 'follower'],
+  voter: ['ring', 'plain', 'voter'],
   standby: ['dash', 'plain', 'standby'],
   closed: ['check', 'good', 'reachable'],
   open: ['triangle', 'warn', 'unreachable'],
@@ -45,7 +48,7 @@ export function state(name, word) {
 
 /** Renders a transaction's status, and whether it is stuck. */
 export const status = transaction =>
-  (isStuck(transaction) ? state('stuck', `${transaction.status}, stuck`) : state(transaction.status))
+  (isStuck(transaction) ? state('stuck', `${transaction.status}, stuck`) : state(transaction.suspendedAt ? 'suspended' : transaction.status))
 
 /**
  * A table that turns into cards on narrow screens. The ARIA roles are explicit, because some browsers drop them when
@@ -68,10 +71,15 @@ export const table = (label, columns, rows, key, kind = '') => html`
 export const transactionLink = (id, name) => html`
   <a class="transaction" href="/console/transactions/${id}">${name ? html`<span class="name">${name}</span>` : nothing}<code>${id}</code></a>`
 
+/** Renders a transaction's business key. */
+export const label = ({ label: text }) => (text ? html`<bdi class="label" title="Business key">${text}</bdi>` : nothing)
+
 export const empty = (headline, text) => html`<div class="empty">${icon('check')}<div><strong>${headline}</strong><p>${text}</p></div></div>`
 
-export const failure = problem => html`
-  <div class="callout warning" role="alert">${icon('triangle')}<div><strong>${problem.title ?? 'This did not work'}</strong><p>${problem.message}</p>
+/** @param earlier the data of an earlier request, if the page still shows it */
+export const failure = (problem, earlier) => html`
+  <div class="callout warning" role="alert">${icon('triangle')}<div><strong>${problem.title ?? 'This did not work'}</strong><p>${problem.message}
+    ${earlier ? 'What follows may be out of date.' : nothing}</p>
     ${problem.page ? html`<p><a href=${problem.page}>What this means</a></p>` : nothing}</div></div>`
 
 export const loading = () => html`<p class="muted loading">One moment …</p>`
@@ -90,7 +98,7 @@ export function toast(text, tone = 'good') {
   note.className = `toast ${tone}`
   note.textContent = text
   place.append(note)
-  setTimeout(() => note.remove(), 8_000)
+  setTimeout(() => note.remove(), tone === 'good' ? 8_000 : 20_000)
 }
 
 /**

@@ -2,7 +2,7 @@
 
 import { html, nothing } from './lit.js'
 import { ago, list, plural } from './format.js'
-import { icon, onlyOperators, table } from './ui.js'
+import { icon, label, onlyOperators, table } from './ui.js'
 import { abortButton } from './actions.js'
 
 /** The instances that hold the transaction open, and the other participants that inquire about it. */
@@ -17,7 +17,7 @@ const command = one => html`<code>java -jar concordat-coordinator.jar ${one.stat
 
 const COLUMNS = [
   { title: 'Transaction', cell: one => html`<code>${one.transaction}</code>` },
-  { title: 'Name', kind: 'name', cell: one => one.name ?? '–' },
+  { title: 'Name', kind: 'name', cell: one => html`${one.name ?? '–'} ${label(one)}` },
   { title: 'Service', kind: 'name', cell: one => one.initiator ?? '–' },
   { title: 'Began', cell: one => ago(one.createdAt) },
   { title: 'Held at', kind: 'name', cell: heldAt },

@@ -4,16 +4,24 @@ import * as api from '../api.js'
 import { html, nothing } from '../lit.js'
 import { live } from '../live.js'
 import { count } from '../format.js'
-import { failure, forOperators, loading, onlyOperators, state, table, toast } from '../ui.js'
+import { failure, forOperators, loading, onlyOperators, table, toast } from '../ui.js'
 import { add, handOver, remove } from '../members.js'
-import { elsewhere, heard } from './overview.js'
+import { NODE_COLUMNS, toleranceInWords } from '../health.js'
 
 async function backup() {
   try {
-    toast(`Saved as ${await api.download('/v1/cluster/backup')}`)
+    toast(`The backup is downloaded: ${await api.download('/v1/cluster/backup')}`)
   } catch (problem) {
-    toast(`No backup: ${problem.message}`, 'bad')
+    toast(`No backup was saved. ${problem.message}`, 'bad')
   }
+}
+
+/** Links to the leader's console for the data that only the leader has. */
+function elsewhere(cluster) {
+  const leader = cluster.members.find(member => member.node === cluster.leader && member.up)
+  return !leader || leader.node === cluster.node ? nothing : html`
+    <p class="muted">Only the leader knows the log positions of the other nodes: see ${leader.url
+      ? html`<a href="${leader.url}/console/cluster" rel="noreferrer">the console of ${leader.node}</a>` : leader.node}.</p>`
 }
 
 export default ({ paint }) => {
@@ -35,21 +43,22 @@ export default ({ paint }) => {
 
   const button = (text, step) => forOperators(html`<button @click=${step}>${text}</button>`)
 
+  /** Only a leader with a majority changes the cluster. */
+  const canChange = () => cluster.leader && cluster.failureTolerance >= 0
+
   const columns = () => [
-    { title: 'Node', cell: node => html`<strong>${node.node}</strong>` },
-    { title: 'Role', cell: node => state(node.role) },
+    ...NODE_COLUMNS,
     { title: 'Log', kind: 'number', cell: behind },
-    { title: 'Last contact', kind: 'short', cell: node => heard(node, cluster) },
-    { title: 'Address', kind: 'address', cell: node => (node.url && node.node !== cluster.node ? html`<a href="${node.url}/console/cluster" rel="noreferrer">${node.url}</a>` : node.url ?? '–') },
-    ...(cluster.members.length > 1 && live.viewer?.operator ? [{ title: 'Steps', kind: 'steps', cell: node => html`
-      ${node.role === 'follower' ? button('Make leader …', then(() => handOver(node.node))) : nothing}
+    { title: 'Address', kind: 'address', cell: node => (node.url && node.up && node.node !== cluster.node ? html`<a href="${node.url}/console/cluster" rel="noreferrer">${node.url}</a>` : node.url ?? '–') },
+    ...(cluster.members.length > 1 && canChange() && live.viewer?.operator ? [{ title: 'Steps', kind: 'steps', cell: node => html`
+      ${node.role === 'follower' && node.up ? button('Make leader …', then(() => handOver(node.node))) : nothing}
       ${button('Remove …', then(() => remove(node.node)))}` }] : []),
   ]
 
   /** Renders a node's log position. The leader knows every node's position; the others know only their own. */
   function behind(node) {
     const index = node.node === cluster.node ? cluster.log.lastIndex : node.matchIndex
-    if (index === undefined) {
+    if (index === undefined || !node.up) {
       return html`<span class="muted">–</span>`
     }
     const missing = Math.max(0, cluster.log.lastIndex - index)
@@ -63,12 +72,13 @@ export default ({ paint }) => {
     poll,
     view: () => html`
       <h1>Cluster</h1>
-      <p class="lead">The nodes that take the decisions. As long as more than half of them can talk to each other, nothing stops.</p>
-      ${problem ? failure(problem) : nothing}
+      <p class="lead">The nodes that take the decisions. As long as more than half of them can talk to each other, nothing stops.
+        ${cluster ? html`<strong>${toleranceInWords(cluster.failureTolerance)}</strong>` : nothing}</p>
+      ${problem ? failure(problem, cluster) : nothing}
       ${cluster ? html`
         ${table('Nodes', columns(), cluster.members, node => node.node)}
         ${elsewhere(cluster)}
-        <p class="buttons">${button('Add a node …', then(add))}</p>
+        ${canChange() ? html`<p class="buttons">${button('Add a node …', then(add))}</p>` : html`<p class="hint">Changes of the cluster and backups need a leader.</p>`}
         ${onlyOperators('To change the cluster, or for a backup,')}
         <h2>The log of ${cluster.node}</h2>
         <dl class="facts">
@@ -78,9 +88,9 @@ export default ({ paint }) => {
           ${fact('In the newest snapshot', cluster.log.snapshotIndex < 0 ? 'no snapshot yet' : `up to ${count(cluster.log.snapshotIndex)}`)}
           ${fact('Term', count(cluster.term))}
         </dl>
-        ${forOperators(html`
+        ${canChange() ? forOperators(html`
           <h2>Backup</h2>
           <p>Everything that was decided up to now, in one file. Take one before you change the cluster.</p>
-          <p class="buttons">${button('Download a backup', backup)}</p>`)}` : problem ? nothing : loading()}`,
+          <p class="buttons">${button('Download a backup', backup)}</p>`) : nothing}` : problem ? nothing : loading()}`,
   }
 }

@@ -9,7 +9,8 @@ import { live, now } from '../live.js'
 import { cure, errorInWords, isAbandoned, resolvable } from '../explain.js'
 import { ago, plural, since } from '../format.js'
 import { empty, forOperators, icon, loading, onlyOperators, state, table, transactionLink } from '../ui.js'
-import { resolveButton, retryButton } from '../actions.js'
+import { abortButton, resolveButton, retryButton } from '../actions.js'
+import { isStale } from '../health.js'
 import { deeds } from '../deeds.js'
 import { undecided } from '../undecided.js'
 
@@ -54,7 +55,7 @@ function group(debtor, participants) {
       </header>
       <dl class="facts">
         <div><dt>Participant</dt><dd>${participant}</dd></div>
-        <div><dt>Instances</dt><dd>${participants === undefined ? '…' : up ? state('up', `${up} up`) : state('down', 'none is up')}</dd></div>
+        <div><dt>Instances</dt><dd>${participants === undefined ? 'not known' : up ? state('up', `${up} up`) : state('down', 'none is up')}</dd></div>
         <div><dt>Waiting</dt><dd>${plural(branches, 'branch', 'branches')} for ${since(debtor.since)}</dd></div>
         ${shown[0].lastError ? html`<div><dt>Last error</dt><dd><samp>${shown[0].lastError}</samp></dd></div>` : nothing}
       </dl>
@@ -69,6 +70,7 @@ function group(debtor, participants) {
 const ABANDONED = [
   { title: 'Saga', cell: saga => transactionLink(saga.transaction, saga.name) },
   { title: 'Began or resumed', cell: saga => ago(saga.since) },
+  { title: 'Steps', kind: 'steps', cell: saga => abortButton({ ...saga, saga: true }) },
 ]
 
 const abandoned = sagas => html`
@@ -87,7 +89,7 @@ export default ({ paint }) => {
   return {
     title: () => 'In doubt',
     async poll() {
-      participants = await api.participants().catch(() => participants)
+      participants = await api.participants().catch(() => undefined)
       sagas = (await api.runningSagas().catch(() => sagas)).filter(saga => isAbandoned(saga, now()))
       await done.poll()
       paint()
@@ -105,7 +107,7 @@ export default ({ paint }) => {
           ${sagas.length ? abandoned(sagas) : nothing}
           ${stuck.debtors.map(debtor => group(debtor, participants))}
           ${stuck.moreDebtors ? html`<p>and ${plural(stuck.moreDebtors, 'more participant')}.</p>` : nothing}
-          ${stuck.transactions + stuck.undecided + stuck.inquired.transactions + sagas.length === 0 ? empty('Nothing is stuck', 'Every decision has been executed, or is being delivered. Stuck transactions appear here automatically.') : nothing}
+          ${stuck.transactions + stuck.undecided + stuck.inquired.transactions + sagas.length === 0 && !isStale() ? empty('Nothing is stuck', 'Every decision has been executed, or is being delivered. Stuck transactions appear here automatically.') : nothing}
           ${live.pulse?.leader && live.pulse.leader !== live.pulse.node ? html`<p class="muted">A node lists a branch whose initiator has stopped only if its participant
             reports it or inquires there. Most inquire at the leader, ${live.pulse.leader}. The <code>status</code> command checks all nodes.</p>` : nothing}
           ${done.view()}`}`

@@ -60,7 +60,7 @@ export default ({ paint, query }) => {
     view: () => html`
       <h1>Locks</h1>
       <p class="lead">Transaction locks and timed locks. Waiters are granted in order of arrival.</p>
-      ${problem ? failure(problem) : nothing}
+      ${problem ? failure(problem, page) : nothing}
       ${page ? html`${list(page)}${recent(deadlocks)}` : problem ? nothing : loading()}`,
   }
 }

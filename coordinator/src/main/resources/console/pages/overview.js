@@ -6,7 +6,8 @@ import { html, nothing } from '../lit.js'
 import { live, now } from '../live.js'
 import { chart } from '../chart.js'
 import { ago, count, duration, list, plural, since } from '../format.js'
-import { icon, loading, state, table } from '../ui.js'
+import { NODE_COLUMNS, isStale, toleranceInWords } from '../health.js'
+import { icon, loading, table } from '../ui.js'
 
 const RECENT = 10
 
@@ -36,9 +37,10 @@ function verdict() {
         <a class="button primary" href="/console/in-doubt">See what to do</a></section>`
   }
   if (stuck.transactions === 0) {
+    const isCalm = !isStale() && pulse.down.length === 0
     return html`
-      <section class="verdict calm">${icon('check')}<div>
-        <h2>Nothing is stuck</h2>
+      <section class="verdict ${isCalm ? 'calm' : ''}">${icon(isCalm ? 'check' : 'ring')}<div>
+        <h2>${isStale() ? 'Nothing was stuck at the last update' : 'Nothing is stuck'}</h2>
         <p>${pulse.committing + pulse.aborting === 0 ? 'No decision is waiting to be delivered.' : `${plural(pulse.committing + pulse.aborting, 'decision')} being delivered.`}
           ${open ? html`<a href="/console/in-doubt">${plural(open, 'transaction is', 'transactions are')} waiting for a decision.</a>` : nothing}</p></div></section>`
   }
@@ -73,12 +75,7 @@ function tiles() {
   </div>`
 }
 
-const NODES = [
-  { title: 'Node', cell: node => html`<strong>${node.node}</strong>` },
-  { title: 'Role', cell: node => state(node.role) },
-  { title: 'Last contact', kind: 'short', cell: node => node.heard },
-  { title: 'Address', kind: 'address', cell: node => node.url ?? '–' },
-]
+const NODES = [...NODE_COLUMNS, { title: 'Address', kind: 'address', cell: node => node.url ?? '–' }]
 
 const ABORT_GROUPS = [
   { title: 'Name', kind: 'named', cell: group => html`
@@ -110,16 +107,22 @@ export default ({ paint }) => {
   let cluster = null
   let aborts = null
   let abortsDue = 0
+
+  async function loadAborts() {
+    abortsDue = Infinity
+    aborts = await recentAborts().catch(() => null)
+    abortsDue = performance.now() + ABORTS.every
+    paint()
+  }
+
   return {
     title: () => 'Overview',
     async poll() {
-      cluster = await api.cluster().catch(() => cluster)
-      paint()
+      // Not awaited: without a leader this takes seconds, and the nodes must stay current.
       if (performance.now() >= abortsDue) {
-        abortsDue = performance.now() + ABORTS.every
-        aborts = await recentAborts().catch(() => aborts)
-        paint()
+        loadAborts()
       }
+      cluster = await api.cluster().catch(() => null)
     },
     view: () => html`
       <h1>Overview</h1>
@@ -127,23 +130,7 @@ export default ({ paint }) => {
       ${aborts ? frequentAborts(aborts) : nothing}
       ${cluster ? html`
         <h2>Nodes</h2>
-        ${table('Nodes', NODES, cluster.members.map(member => ({ ...member, heard: heard(member, cluster) })), node => node.node)}
-        ${elsewhere(cluster)}` : nothing}`,
+        ${table('Nodes', NODES, cluster.members, node => node.node)}
+        <p class="hint">${toleranceInWords(cluster.failureTolerance)}</p>` : nothing}`,
   }
-}
-
-/** Renders the last contact with a node, which only the leader tracks. */
-export function heard(member, cluster) {
-  if (member.node === cluster.node) {
-    return 'this node'
-  }
-  return member.lastContactAt ? html`${since(member.lastContactAt)} ago` : html`<span class="muted">–</span>`
-}
-
-/** Links to the leader's console for the data that only the leader has. */
-export function elsewhere(cluster) {
-  const leader = cluster.members.find(member => member.node === cluster.leader)
-  return !leader || leader.node === cluster.node ? nothing : html`
-    <p class="muted">Only the leader knows the log positions of the other nodes: see ${leader.url
-      ? html`<a href="${leader.url}/console/cluster" rel="noreferrer">the console of ${leader.node}</a>` : leader.node}.</p>`
 }

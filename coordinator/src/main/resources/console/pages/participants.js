@@ -13,7 +13,7 @@ function owed(one) {
   const debt = live.stuck?.debtors.find(debtor => debtor.participant === one.participant)
   return debt
     ? html`<a href="/console/in-doubt">${plural(debt.branches, 'branch', 'branches')}</a> for ${since(debt.since)}`
-    : html`<span class="muted">nothing</span>`
+    : html`<span class="muted">${live.stuck ? 'nothing' : '–'}</span>`
 }
 
 const COLUMNS = [
@@ -42,7 +42,7 @@ export default ({ paint }) => {
       <h1>Participants</h1>
       <p class="lead">The services whose databases participate in transactions. An instance registers when it starts and renews that
         every few seconds.</p>
-      ${problem ? failure(problem) : nothing}
+      ${problem ? failure(problem, participants) : nothing}
       ${participants === null ? (problem ? nothing : loading()) : participants.length ? table('Participants', COLUMNS, participants, one => one.participant) : nothing}
       ${participants?.length === 0 ? empty('No participant yet', 'A service appears here as soon as it starts with the starter and this cluster’s address.') : nothing}`,
   }

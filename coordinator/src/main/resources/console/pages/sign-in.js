@@ -3,6 +3,7 @@
 import * as api from '../api.js'
 import { html, nothing } from '../lit.js'
 import { live } from '../live.js'
+import { unquoted } from '../pasted.js'
 
 export default ({ paint, signedIn }) => {
   let refusal = null
@@ -10,14 +11,23 @@ export default ({ paint, signedIn }) => {
 
   async function submit(event) {
     event.preventDefault()
-    api.keepToken(new FormData(event.target).get('token').trim())
+    const token = new FormData(event.target).get('token').trim()
+    // The browser would refuse to send some of these characters in a header.
+    if (!/^[!-~]+$/.test(token)) {
+      refusal = 'That is not a token: it contains spaces, curly quotes or other characters beyond ASCII. Paste the token alone.'
+      paint()
+      return
+    }
+    api.keepToken(token)
     try {
-      await api.participants()
+      // Unlike most reads, this one needs no leader. The feed then checks the role.
+      await api.cluster()
       refusal = null
       signedIn()
     } catch (problem) {
       api.forgetToken()
-      refusal = problem.status === 401 ? 'This cluster does not know that token.' : problem.message
+      const quoted = token === unquoted(token) ? '' : ' Paste it without the quotes.'
+      refusal = problem.status === 401 ? `This cluster does not know that token.${quoted}` : problem.message
       paint()
     }
   }

@@ -6,8 +6,9 @@ import { html, nothing } from '../lit.js'
 import { live, now, viewer } from '../live.js'
 import { calls, explain, explainMiscount, explainUnlisted, isOpen, isStep, progress, resolvable } from '../explain.js'
 import { at, due, duration, local, since } from '../format.js'
-import { failure, forOperators, icon, loading, onlyOperators, state, status, table, toast } from '../ui.js'
-import { resolveButton, retryButton } from '../actions.js'
+import { failure, forOperators, icon, label, loading, onlyOperators, state, status, table, toast } from '../ui.js'
+import { abortButton, resolveButton, retryButton } from '../actions.js'
+import { idIn } from '../pasted.js'
 import { eventInWords, timeline } from '../timeline.js'
 import { undecided } from '../undecided.js'
 
@@ -24,7 +25,13 @@ const NO_RECORD = {
 const fact = (term, value) => (value ? html`<div><dt>${term}</dt><dd>${value}</dd></div>` : nothing)
 
 async function copy(id) {
-  await navigator.clipboard.writeText(id).then(() => toast('The id is copied.'), () => toast('This browser does not let pages copy.', 'bad'))
+  try {
+    // Browsers offer the clipboard only over HTTPS and on localhost.
+    await navigator.clipboard.writeText(id)
+    toast('The id is copied.')
+  } catch {
+    toast('This browser does not let the page copy. Select the id instead.', 'bad')
+  }
 }
 
 /** Renders when the branch acknowledged, or when the next delivery attempt is due. */
@@ -42,7 +49,8 @@ function answer(branch, participants) {
   return branch.state === 'hazard' ? 'not retried automatically' : '–'
 }
 
-export default ({ paint, argument: id }) => {
+export default ({ paint, argument }) => {
+  const id = idIn(argument) ?? argument
   let shown = null
   let problem = null
   let participants
@@ -89,9 +97,9 @@ export default ({ paint, argument: id }) => {
       ${diagnosis.tone === 'calm' && (miscount || open.length + unlisted.length) ? nothing : matter('Diagnosis', diagnosis)}`
   }
 
-  function matter(label, { tone, headline, meaning, next: step, act }) {
+  function matter(title, { tone, headline, meaning, next: step, act }) {
     return html`
-      <section class="matter ${tone}" aria-label=${label}>
+      <section class="matter ${tone}" aria-label=${title}>
         ${icon(TONES[tone])}
         <div>
           <h2>${headline}</h2>
@@ -105,7 +113,7 @@ export default ({ paint, argument: id }) => {
 
   async function poll() {
     try {
-      shown = await api.transaction(id, (await viewer)?.history)
+      shown = await api.transaction(id, (await viewer())?.history)
       problem = null
       if (shown.branches.some(isOpen)) {
         participants = await api.participants().catch(() => participants)
@@ -135,10 +143,10 @@ export default ({ paint, argument: id }) => {
     get every() { return Date.parse(shown?.completedAt) + 60_000 < now() ? 60_000 : 2_000 },
     view: () => html`
       <p class="path"><a href="/console/transactions">Transactions</a></p>
-      <h1>${shown?.name ?? 'Transaction'} ${shown ? status(shown) : nothing}</h1>
+      <h1>${shown?.name ?? 'Transaction'} ${shown ? html`${label(shown)} ${status(shown)}` : nothing}</h1>
       <p class="id"><code>${id}</code> <button class="link" @click=${() => copy(id)}>Copy</button>
         ${traceUrl() ? html`<a href=${traceUrl()} target="_blank" rel="noreferrer">Trace</a>` : nothing}</p>
-      ${open.length ? undecided({ transactions: 1, items: open }) : problem ? failure(problem.slug === 'transaction-unknown' ? NO_RECORD : problem) : nothing}
+      ${open.length ? undecided({ transactions: 1, items: open }) : problem ? failure(problem.slug === 'transaction-unknown' ? NO_RECORD : problem, shown) : nothing}
       ${shown ? details() : problem ? nothing : loading()}`,
   }
 
@@ -148,8 +156,11 @@ export default ({ paint, argument: id }) => {
       ${shown.summary ? html`<p class="muted">It completed a while ago: only a summary is kept, without most of its timeline.</p>` : nothing}
       ${shown.reason ? html`<p class="reason"><strong>Reason:</strong> ${causeOf(shown)}</p>` : nothing}
       ${matters()}
+      ${shown.status === 'active' && !open.length ? forOperators(html`<p class="buttons">${abortButton(shown)}</p>`) : nothing}
       <dl class="facts">
         ${fact('Initiator', shown.initiator)}
+        ${fact('Aborted by', shown.abortedBy)}
+        ${fact('Had work at', shown.participants?.join(', '))}
         ${fact('Created', at(shown.createdAt))}
         ${fact(shown.turn?.state === 'suspended' ? 'Suspended' : 'Running since', shown.turn && at(shown.turn.since))}
         ${fact('Decided', shown.decidedAt && html`to ${shown.decision}, ${at(shown.decidedAt)}`)}

@@ -5,7 +5,9 @@ import { causeOf, sharedCause } from '../aborts.js'
 import { html, nothing } from '../lit.js'
 import { ago, local, plural } from '../format.js'
 import { now, viewer } from '../live.js'
-import { failure, loading, status, table, transactionLink } from '../ui.js'
+import { idIn, unquoted } from '../pasted.js'
+import { undecided } from '../undecided.js'
+import { failure, label, loading, status, table, transactionLink } from '../ui.js'
 
 const LIMIT = 50
 
@@ -15,14 +17,33 @@ const SEARCHED = 500
 /** Milliseconds to wait for the history before the list is shown without it. */
 const PATIENCE = 500
 
-const ID = /^[0-9a-hjkmnp-tv-z]{26}$/i
-const STATUSES = ['active', 'committing', 'committed', 'aborting', 'aborted']
+const STATUSES = ['active', 'suspended', 'committing', 'committed', 'aborting', 'aborted']
+const DIGITS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ'
+
+/** Returns the next greater id. The page after it starts with the given one. */
+const successor = id => id.replace(/[^Z]Z*$/, end => DIGITS[DIGITS.indexOf(end[0]) + 1].padEnd(end.length, '0'))
+
+const participantsOf = one => [...new Set([...one.branches.map(branch => branch.participant), ...(one.participants ?? [])])]
+
+/** Reads the filters from the URL. The form and the list both use the result, so they cannot differ. */
+function filterOf(query) {
+  const given = name => unquoted(query.get(name) ?? '')
+  return {
+    status: STATUSES.find(one => one === given('status').toLowerCase()) ?? '',
+    participant: given('participant').toLowerCase(),
+    name: query.get('name') ?? '',
+    label: given('label'),
+    cause: query.get('cause') ?? '',
+    before: /^\d{4}-\d\d-\d\dT[\d:]+$/.test(given('before')) && Date.parse(given('before')) ? given('before') : '',
+    after: given('after'),
+  }
+}
 
 const COLUMNS = [
   { title: 'State', cell: status },
-  { title: 'Name and id', cell: one => transactionLink(one.transaction, one.name ?? 'without a name') },
+  { title: 'Name and id', cell: one => html`${transactionLink(one.transaction, one.name ?? 'without a name')} ${label(one)}` },
   { title: 'Initiator', cell: one => one.initiator ?? '–' },
-  { title: 'Participants', cell: one => [...new Set(one.branches.map(branch => branch.participant))].join(', ') || '–' },
+  { title: 'Participants', cell: one => participantsOf(one).join(', ') || '–' },
   { title: 'Created', kind: 'short', cell: one => ago(one.createdAt) },
   { title: 'Reason', kind: 'reason', cell: one => causeOf(one) ?? nothing },
 ]
@@ -43,18 +64,19 @@ const isLate = answer => Promise.race([
 ])
 
 export default ({ paint, go, query }) => {
-  const filter = Object.fromEntries(['status', 'participant', 'name', 'cause', 'before', 'after'].map(name => [name, query.get(name) ?? '']))
+  const filter = filterOf(query)
   let shown = null
   let newer = null
+  let open = []
   let problem = null
   let past = nothing
   /** Whether the displayed list includes the history's response, if there is a history. */
   let isWhole = true
 
-  async function load() {
-    const { before, cause, ...rest } = filter
+  async function load(after) {
+    const { before, cause, ...rest } = { ...filter, after }
     if (cause) {
-      return withCause()
+      return withCause(after)
     }
     const end = before && new Date(before)
     const olderThan = end && `PT${Math.max(0, (now() - end) / 1000).toFixed(3)}S`
@@ -70,8 +92,8 @@ export default ({ paint, go, query }) => {
   }
 
   /** Loads the transactions of one row of the overview's aborts. */
-  async function withCause() {
-    const page = merged(...await api.aborts({ name: filter.name, after: filter.after, limit: SEARCHED }), SEARCHED)
+  async function withCause(after) {
+    const page = merged(...await api.aborts({ name: filter.name, after, limit: SEARCHED }), SEARCHED)
     const items = page.items.filter(one => (one.name ?? '') === filter.name && sharedCause(one) === filter.cause)
     past = 'Only transactions that the coordinators retain are listed.'
     return { items: items.slice(0, LIMIT), next: items.length > LIMIT ? items[LIMIT - 1].transaction : page.next }
@@ -82,7 +104,7 @@ export default ({ paint, go, query }) => {
    * list is incomplete.
    */
   async function finished(search) {
-    if (!(await viewer)?.history) {
+    if (!(await viewer())?.history) {
       past = html`Finished transactions are listed as long as the coordinators retain them, normally an hour. Set
         <code>concordat.history.url</code> to keep them.`
       return null
@@ -97,22 +119,25 @@ export default ({ paint, go, query }) => {
     }
   }
 
-  const same = (a, b) => a.items[0]?.transaction === b.items[0]?.transaction && a.items.length === b.items.length
+  /** Loads the matching transactions that only their services know, because they have not reached a coordinator yet. */
+  async function loadOpen(page) {
+    const isSought = (filter.label || filter.name) && ['', 'active'].includes(filter.status) && !(filter.cause || filter.participant || filter.before || filter.after)
+    return (isSought ? await api.undecided() : []).filter(one => (!filter.name || one.name === filter.name)
+      && (!filter.label || one.label?.toLowerCase() === filter.label.toLowerCase())
+      && !page.items.some(listed => listed.transaction === one.transaction))
+  }
 
-  /** Updates rows in place and offers new ones behind a button, so that rows do not move while the user reads them. */
+  /** Offers newer transactions behind a button, so that rows do not move while the user reads them. All shown rows are reloaded. */
   async function poll() {
     try {
-      const page = await load()
+      const page = await load(filter.after)
+      const top = isWhole && !filter.after ? shown?.items[0]?.transaction : undefined
+      const held = top && page.items[0]?.transaction > top ? await load(successor(top)) : null
+      open = await loadOpen(page)
+      shown = held?.items.length ? held : page
+      newer = shown === page ? null : page
+      isWhole = true
       problem = null
-      if (shown === null || !isWhole || shown.items.length === 0 || same(shown, page)) {
-        shown = page
-        isWhole = true
-        newer = null
-      } else {
-        newer = page
-        const fresh = new Map(page.items.map(one => [one.transaction, one]))
-        shown = { ...shown, items: shown.items.map(one => fresh.get(one.transaction) ?? one) }
-      }
     } catch (failed) {
       problem = failed
     }
@@ -124,8 +149,8 @@ export default ({ paint, go, query }) => {
   function search(event) {
     event.preventDefault()
     const given = Object.fromEntries(new FormData(event.target))
-    const text = given.text.trim()
-    go(ID.test(text) ? `/console/transactions/${text.toUpperCase()}` : address({ ...given, text: '', name: text, cause: '', after: '' }))
+    const id = idIn(given.text)
+    go(id ? `/console/transactions/${id}` : api.query('/console/transactions', filterOf(new URLSearchParams({ ...given, name: unquoted(given.text) }))))
   }
 
   const option = (value, text, chosen) => html`<option value=${value} ?selected=${value === chosen}>${text}</option>`
@@ -133,8 +158,9 @@ export default ({ paint, go, query }) => {
   const form = () => html`
     <form class="filters" role="search" @submit=${search}>
       <label class="wide">Id or name <input name="text" type="search" .defaultValue=${filter.name} placeholder="01J… or the exact name" spellcheck="false"></label>
+      <label>Business key <input name="label" .defaultValue=${filter.label} placeholder="any" spellcheck="false"></label>
       <label>State <select name="status">${option('', 'any', filter.status)}${STATUSES.map(one => option(one, one, filter.status))}</select></label>
-      <label>Participant <input name="participant" .defaultValue=${filter.participant} placeholder="any" pattern="[a-z0-9\\-]{1,63}" title="a name of a-z, 0-9 and -" spellcheck="false"></label>
+      <label>Participant <input name="participant" .defaultValue=${filter.participant} placeholder="any" spellcheck="false"></label>
       <label>Created before <input name="before" type="datetime-local" .defaultValue=${filter.before}></label>
       <button class="primary">Search</button>
       ${Object.entries(filter).some(([name, value]) => value && name !== 'after') ? html`<a class="button" href="/console/transactions">Show all</a>` : nothing}
@@ -148,14 +174,16 @@ export default ({ paint, go, query }) => {
       <h1>Transactions</h1>
       ${form()}
       ${filter.cause ? html`<p class="reason"><span class="muted">Aborts with the reason</span> ${filter.cause}</p>` : nothing}
-      ${problem ? failure(problem) : nothing}
-      ${newer && !filter.after ? html`<button class="newer" @click=${() => { shown = newer; newer = null; paint() }}>Show newer transactions</button>` : nothing}
+      ${problem ? failure(problem, shown) : nothing}
+      ${open.length ? undecided({ transactions: open.length, items: open }) : nothing}
+      ${newer ? html`<button class="newer" @click=${() => { shown = newer; newer = null; paint() }}>Show newer transactions</button>` : nothing}
       ${shown ? results() : problem ? nothing : loading()}`,
   }
 
   function results() {
     return html`
-      ${shown.items.length ? table('Transactions', COLUMNS, shown.items, one => one.transaction, 'brief') : html`<p class="none">No transaction matches.</p>`}
+      ${shown.items.length ? table('Transactions', COLUMNS, shown.items, one => one.transaction, 'brief') : open.length ? nothing : html`<p class="none">No transaction matches.
+        ${filter.name && !filter.label && !filter.cause ? html`<a href=${address({ name: '', label: filter.name })}>Search for it as a business key</a>` : nothing}</p>`}
       <p class="pages">
         ${filter.after ? html`<a class="button" href=${address({ after: '' })}>Newest</a>` : nothing}
         <span class="muted">${plural(shown.items.length, 'transaction')} on this page</span>

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Assumptions;
  * A real browser, found on the PATH together with the Node.js that drives it. Without one, tests are skipped with a
  * message, or fail if the environment has {@code CI_BROWSER=required}. Not thread-safe.
  */
-final class ConsoleBrowser implements AutoCloseable {
+public final class ConsoleBrowser implements AutoCloseable {
 
     private final Playwright playwright;
     private final Browser browser;
@@ -38,7 +38,7 @@ final class ConsoleBrowser implements AutoCloseable {
                         .setArgs(root ? List.of("--no-sandbox") : List.of()));
     }
 
-    static ConsoleBrowser start() {
+    public static ConsoleBrowser start() {
         Optional<Path> chromium = onPath("chromium", "chromium-browser", "google-chrome");
         Optional<Path> node = onPath("node", "nodejs");
         if (chromium.isEmpty() || node.isEmpty()) {
@@ -54,7 +54,7 @@ final class ConsoleBrowser implements AutoCloseable {
     }
 
     /** An open page, and all errors that the browser has reported for it. */
-    record View(Page page, List<String> errors) implements AutoCloseable {
+    public record View(Page page, List<String> errors) implements AutoCloseable {
 
         @Override
         public void close() {
@@ -70,7 +70,7 @@ final class ConsoleBrowser implements AutoCloseable {
     }
 
     /** Opens a separate window, signed in if a token is given. */
-    View open(String token, Browser.NewContextOptions options) {
+    public View open(String token, Browser.NewContextOptions options) {
         BrowserContext context = browser.newContext(options);
         context.setDefaultTimeout(15_000);
         if (!token.isEmpty()) {

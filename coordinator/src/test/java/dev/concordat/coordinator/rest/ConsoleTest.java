@@ -277,7 +277,7 @@ class ConsoleTest {
                     data: {"transactions":0,"debtors":[],"inquired":{"transactions":1,"items":[{"createdAt":"2026-03-01T%sZ"}]}}
 
                     event: pulse
-                    data: {"at":"2026-03-01T12:01:00Z","node":"n1","leader":"n1","active":1,"committing":0,"aborting":0,\
+                    data: {"at":"2026-03-01T12:01:00Z","node":"n1","leader":"n1","down":[],"failureTolerance":0,"active":1,"committing":0,"aborting":0,\
                     "second":{"at":"2026-03-01T12:01:00Z","commits":0,"aborts":0}}
 
                     """.formatted(began));
@@ -596,6 +596,29 @@ class ConsoleTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"desk", "phone"})
+    void manualShowsItsImagesAndFitsTheScreen(String device) {
+        try (View view = browser.open("", device(device))) {
+            Page page = view.page();
+            page.navigate(node.base() + "/");
+            page.getByRole(AriaRole.LINK, named("Manual")).click();
+            assertThat(page.locator("h1")).hasText("The manual");
+
+            for (String name : List.of("configuration", "compatibility", "console", "how-it-works", "architecture")) {
+                page.navigate(node.base() + "/concordat/docs/" + name + ".md");
+
+                assertThat((Integer) page.evaluate("document.documentElement.scrollWidth - innerWidth"))
+                        .as("what does not fit on " + name)
+                        .isNotPositive();
+                assertThat((List<?>) page.evaluate(
+                                "[...document.images].filter(one => !one.naturalWidth).map(one => one.src)"))
+                        .isEmpty();
+            }
+            assertThat(page.locator("main img")).isVisible();
+        }
+    }
+
     @Test
     void transactionLinksToItsTrace() {
         try (View view = browser.open(OPERATOR, device("desk"))) {
@@ -608,9 +631,9 @@ class ConsoleTest {
 
     /** A stubbed response, so that the page renders as in a cluster of three nodes. */
     private static final String TWO_NODES = """
-            {"node":"n1","leader":"n1","term":3,
-             "members":[{"node":"n1","role":"leader","url":"http://127.0.0.1:8700"},
-              {"node":"n2","role":"follower","url":"http://n2.concordat.example:8700","matchIndex":90,
+            {"node":"n1","leader":"n1","term":3,"failureTolerance":0,
+             "members":[{"node":"n1","role":"leader","up":true,"url":"http://127.0.0.1:8700"},
+              {"node":"n2","role":"follower","up":true,"url":"http://n2.concordat.example:8700","matchIndex":90,
                "lastContactAt":"2026-03-01T12:00:00Z"}],
              "log":{"lastIndex":100,"commitIndex":100,"appliedIndex":100,"snapshotIndex":-1}}""";
 
@@ -700,7 +723,8 @@ class ConsoleTest {
                 data: {"transactions":0,"undecided":0,"debtors":[],"moreDebtors":0,"inquired":{"transactions":0,"items":[]}}
 
                 event: pulse
-                data: {"at":"2026-03-01T12:00:00Z","node":"n1","leader":"n1","second":{"at":"2026-03-01T12:00:00Z"}}
+                data: {"at":"2026-03-01T12:00:00Z","node":"n1","leader":"n1","down":[],"failureTolerance":0,\
+                "second":{"at":"2026-03-01T12:00:00Z"}}
 
                 """);
     }
