@@ -1,9 +1,9 @@
 package dev.concordat.participant.internal.transaction.demarcation;
 
-import dev.concordat.participant.TurnFailure;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.Prepare;
 import dev.concordat.participant.Propagation;
+import dev.concordat.participant.TurnFailure;
 import dev.concordat.participant.internal.transaction.demarcation.CallPlan.Action;
 import java.time.Duration;
 import java.util.ArrayList;
