@@ -16,6 +16,7 @@ const WORDS = {
   'branch-enlisted': 'joined',
   'branch-voted': 'voted',
   'call-reported': 'call reported',
+  'turn-cancelled': 'turn cancelled',
   'commit-decided': 'decided to commit',
   'abort-decided': 'decided to abort',
   'branch-acknowledged': 'done',

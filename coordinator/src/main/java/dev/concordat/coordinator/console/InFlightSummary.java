@@ -62,7 +62,8 @@ record InFlightSummary(int active, int committing, int aborting, StuckTransactio
         InFlightSummary scan(CoordinatorState state) {
             for (TransactionId id : state.table().unfinished()) {
                 GlobalTransaction transaction = state.table().find(id);
-                if (transaction instanceof Undelivered decided) {
+                Undelivered decided = Undelivered.partOf(transaction);
+                if (decided != null) {
                     add(decided);
                 } else if (transaction instanceof Active) {
                     active++;

@@ -38,7 +38,8 @@ final class BacklogScan {
         isComplete = !unread.hasNext();
         List<Delivery> deliveries = new ArrayList<>();
         for (TransactionId id : chunk) {
-            if (state.table().find(id) instanceof Undelivered undelivered) {
+            Undelivered undelivered = Undelivered.partOf(state.table().find(id));
+            if (undelivered != null) {
                 deliveries.addAll(undelivered.deliveries());
             }
         }

@@ -5,6 +5,7 @@ import dev.concordat.coordinator.runtime.AppliedListener;
 import dev.concordat.coordinator.runtime.DelayedDeliveries;
 import dev.concordat.coordinator.runtime.DeliveryWatch;
 import dev.concordat.coordinator.runtime.Proposer;
+import dev.concordat.coordinator.transaction.Active;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.Committing;
 import dev.concordat.coordinator.transaction.CoordinatorState;
@@ -251,11 +252,14 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
         });
     }
 
-    /** Whether a step waits for this acknowledgement, which then must not wait for a batch. */
+    /** Whether a step or a saga's next turn waits for this acknowledgement, which then must not wait for a batch. */
     private boolean blocksStep(Command.Acknowledge acknowledge) {
-        return latestState.table().find(acknowledge.id()) instanceof Undelivered open
-                && open.isSaga()
-                && open.branches().all().stream().anyMatch(branch -> open.blockerOf(branch) != null);
+        return switch (latestState.table().find(acknowledge.id())) {
+            case Undelivered open ->
+                open.isSaga() && open.branches().anyMatch(branch -> open.blockerOf(branch) != null);
+            case Active saga -> true;
+            case null, default -> false;
+        };
     }
 
     private void startCall(Term originTerm, DeliveryCall deliveryCall) {

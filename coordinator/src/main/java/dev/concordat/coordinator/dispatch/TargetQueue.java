@@ -180,7 +180,8 @@ final class TargetQueue {
 
     /** Looks up the branch's delivery in the state. Nothing else can be sent (R1). */
     private static @Nullable Delivery find(CoordinatorState state, BranchKey key) {
-        if (state.table().find(key.transaction()) instanceof Undelivered undelivered) {
+        Undelivered undelivered = Undelivered.partOf(state.table().find(key.transaction()));
+        if (undelivered != null) {
             for (Delivery delivery : undelivered.deliveries()) {
                 if (delivery.branch().equals(key.branch())) {
                     return delivery;

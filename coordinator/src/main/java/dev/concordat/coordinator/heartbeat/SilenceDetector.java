@@ -80,7 +80,7 @@ final class SilenceDetector {
         dueAborts().forEach(this::submit);
     }
 
-    private List<Command.DecideAbort> dueAborts() {
+    private List<Command.OfTransaction> dueAborts() {
         if (!log.isReadyLeader()) {
             synchronized (rule) {
                 rule.onNotLeader();
@@ -95,7 +95,7 @@ final class SilenceDetector {
         }
     }
 
-    private void submit(Command.DecideAbort abort) {
+    private void submit(Command.OfTransaction abort) {
         var unused = proposer.submit(abort).whenComplete((reply, failure) -> {
             if (reply instanceof Reply.Accepted accepted && accepted.changed()) {
                 abortCount.incrementAndGet();
@@ -104,7 +104,10 @@ final class SilenceDetector {
                         .addKeyValue(
                                 "initiator", accepted.transaction().header().initiator())
                         .addKeyValue("name", accepted.transaction().header().name())
-                        .log("Aborted a transaction because its initiator sent no heartbeat");
+                        .log(
+                                accepted.transaction() instanceof Decided
+                                        ? "Aborted a transaction because its initiator sent no heartbeat"
+                                        : "Cancelled a turn of a saga because its request sent no heartbeat");
             } else if (failure != null) {
                 LOGGER.atDebug()
                         .setCause(failure)

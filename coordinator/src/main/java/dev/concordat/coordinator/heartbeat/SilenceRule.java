@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which transactions the leader aborts because their initiator is silent (R20). A transaction is watched from its first
  * report, for as long as it is reported or active in the log. Only a heartbeat resets its silence, so a transaction that merely
- * ends is dropped before the shortest timeout.
+ * ends is dropped before the shortest timeout. The turn of a saga has its terms in the log, so every leader watches it, and only it is cancelled.
  *
  * <p>Pure except for its own fields, and not thread-safe. Times are nanoseconds of a monotonic clock.
  */
@@ -54,6 +54,9 @@ final class SilenceRule {
         private long lastReport;
         private long silence;
 
+        /** The turn of a saga whose terms these are; -1 for any other transaction. */
+        private int turn = -1;
+
         /** Whether the time since the previous check does not count as silence. */
         private boolean restarted = true;
 
@@ -81,7 +84,9 @@ final class SilenceRule {
             return;
         }
         Watch watch = watches.computeIfAbsent(id, unused -> new Watch(entry.terms()));
-        watch.merge(entry.terms());
+        if (watch.turn < 0) {
+            watch.merge(entry.terms());
+        }
         watch.reporters.add(principal);
         watch.origin = watch.origin == null ? Origin.of(entry.initiator(), entry.name()) : watch.origin;
         watch.lastReport = now;
@@ -104,7 +109,7 @@ final class SilenceRule {
      *
      * @param members the nodes of the cluster, including this leader
      */
-    List<Command.DecideAbort> check(long leaderTerm, List<String> members, CoordinatorState state, long now) {
+    List<Command.OfTransaction> check(long leaderTerm, List<String> members, CoordinatorState state, long now) {
         long elapsed = now - lastCheck;
         boolean mayHaveMissed = leaderTerm != term || elapsed > MAX_CHECK_GAP.toNanos();
         term = leaderTerm;
@@ -113,12 +118,13 @@ final class SilenceRule {
         long failedNodes =
                 members.stream().filter(node -> !lastRelays.containsKey(node)).count();
 
-        List<Command.DecideAbort> aborts = new ArrayList<>();
+        watchTurns(state);
+        List<Command.OfTransaction> aborts = new ArrayList<>();
         for (Iterator<Map.Entry<TransactionId, Watch>> all = watches.entrySet().iterator(); all.hasNext(); ) {
             Map.Entry<TransactionId, Watch> entry = all.next();
             Watch watch = entry.getValue();
             GlobalTransaction logged = state.table().find(entry.getKey());
-            if (logged == null ? now - watch.lastReport > REPORT_VALIDITY.toNanos() : !isAbortable(logged)) {
+            if (logged == null ? now - watch.lastReport > REPORT_VALIDITY.toNanos() : !isAbortable(logged, watch)) {
                 all.remove();
                 continue;
             }
@@ -130,8 +136,13 @@ final class SilenceRule {
                 watch.silence += elapsed;
             }
             String owner = logged == null ? null : logged.header().owner();
-            if (watch.silence >= watch.terms.timeout().toNanos()
-                    && (owner == null || watch.reporters.contains(owner))) {
+            if (watch.silence < watch.terms.timeout().toNanos()) {
+                continue;
+            }
+            if (logged instanceof Active saga && saga.isSaga()) {
+                aborts.add(cancel(saga, watch));
+                all.remove();
+            } else if (owner == null || watch.reporters.contains(owner)) {
                 aborts.add(abort(entry.getKey(), watch, owner));
                 all.remove();
             }
@@ -139,9 +150,35 @@ final class SilenceRule {
         return aborts;
     }
 
-    /** Sagas and plain REST callers send no heartbeats, whatever a report claims. */
-    private static boolean isAbortable(GlobalTransaction logged) {
-        return logged instanceof Active active && !active.isSaga() && active.calls() == null;
+    private void watchTurns(CoordinatorState state) {
+        for (Active saga : state.table().longestRunningSagas(CAPACITY)) {
+            HeartbeatTerms terms = saga.turn().heartbeat();
+            Watch known = watches.get(saga.id());
+            if (terms != null && (known == null || known.turn != saga.turn().number())) {
+                Watch watch = new Watch(terms);
+                watch.turn = saga.turn().number();
+                watches.put(saga.id(), watch);
+            }
+        }
+    }
+
+    /** Plain REST callers and turns without terms send no heartbeats, whatever a report claims. */
+    private static boolean isAbortable(GlobalTransaction logged, Watch watch) {
+        return logged instanceof Active active
+                && (active.isSaga()
+                        ? active.turn().heartbeat() != null && active.turn().number() == watch.turn
+                        : active.calls() == null);
+    }
+
+    private static Command.CancelTurn cancel(Active saga, Watch watch) {
+        return new Command.CancelTurn(
+                saga.id(),
+                watch.turn,
+                saga.turn().claim(),
+                AbortReason.DEADLINE_PASSED,
+                watch.terms.describeSilence(),
+                List.of(),
+                null);
     }
 
     /** An anonymous abort is rejected if the transaction has got an owner meanwhile (S25), and gives it none. */

@@ -32,6 +32,7 @@ final class OperatorActions {
                     BRANCH_ENLISTED,
                     BRANCH_VOTED,
                     CALL_REPORTED,
+                    TURN_CANCELLED,
                     SUSPENDED,
                     RESUMED,
                     COMMIT_DECIDED,

@@ -30,6 +30,7 @@ final class CommandDecoder {
             case REPORT_CALL -> CallCodec.decode(from.getReportCall());
             case SUSPEND -> TurnCodec.decode(from.getSuspend());
             case RESUME -> TurnCodec.decode(from.getResume());
+            case CANCEL_TURN -> TurnCodec.decode(from.getCancelTurn());
             case DECIDE_COMMIT -> decode(from.getDecideCommit());
             case DECIDE_ABORT -> decode(from.getDecideAbort());
             case ABORT_IF_EXPIRED -> decode(from.getAbortIfExpired());
@@ -67,7 +68,8 @@ final class CommandDecoder {
                 from.hasOwner() ? ValueCodec.intern(from.getOwner()) : null,
                 from.getSaga(),
                 from.hasTicketHash() ? from.getTicketHash() : null,
-                from.hasOrigin() ? decode(from.getOrigin()) : null);
+                from.hasOrigin() ? decode(from.getOrigin()) : null,
+                from.hasHeartbeat() ? TurnCodec.decode(from.getHeartbeat()) : null);
     }
 
     private static Command decode(CommandRecord.Enlist from) {

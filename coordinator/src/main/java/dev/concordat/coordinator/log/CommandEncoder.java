@@ -22,6 +22,7 @@ final class CommandEncoder {
             case Command.ReportCall typed -> builder.setReportCall(CallCodec.encode(typed));
             case Command.Suspend typed -> builder.setSuspend(TurnCodec.encode(typed));
             case Command.Resume typed -> builder.setResume(TurnCodec.encode(typed));
+            case Command.CancelTurn typed -> builder.setCancelTurn(TurnCodec.encode(typed));
             case Command.DecideCommit typed -> builder.setDecideCommit(encode(typed));
             case Command.DecideAbort typed -> builder.setDecideAbort(encode(typed));
             case Command.AbortIfExpired typed -> builder.setAbortIfExpired(encode(typed));
@@ -56,6 +57,7 @@ final class CommandEncoder {
                 .setSaga(from.saga());
         Optional.ofNullable(from.name()).ifPresent(builder::setName);
         Optional.ofNullable(from.ticketHash()).ifPresent(builder::setTicketHash);
+        Optional.ofNullable(from.heartbeat()).map(TurnCodec::encode).ifPresent(builder::setHeartbeat);
         Optional.ofNullable(from.origin()).map(CommandEncoder::encode).ifPresent(builder::setOrigin);
         Optional.ofNullable(from.owner()).ifPresent(builder::setOwner);
         return builder.build();

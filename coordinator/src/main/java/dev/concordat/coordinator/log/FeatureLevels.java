@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.log;
 
 import static dev.concordat.coordinator.transaction.ClusterNodes.FIRST_LEVEL;
+import static dev.concordat.coordinator.transaction.ClusterNodes.TURN_CANCELLATION_LEVEL;
 
 import dev.concordat.coordinator.transaction.Command;
 
@@ -56,6 +57,9 @@ public final class FeatureLevels {
             // The removal of a member is recorded as such a registration.
             case Command.Register register ->
                 register.channel() == null && register.databases().isEmpty() ? FIRST_LEVEL : FLOOR;
+            case Command.CancelTurn other -> TURN_CANCELLATION_LEVEL;
+            case Command.Resume resume -> resume.heartbeat() == null ? FLOOR : TURN_CANCELLATION_LEVEL;
+            case Command.Begin begin -> begin.heartbeat() == null ? FLOOR : TURN_CANCELLATION_LEVEL;
             default -> FLOOR;
         };
     }

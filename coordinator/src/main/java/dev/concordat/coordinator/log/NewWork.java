@@ -49,6 +49,7 @@ public final class NewWork {
             case Command.DecideCommit commit -> addsBranches(state, commit.id(), commit.branches());
             case Command.DecideAbort abort -> addsBranches(state, abort.id(), abort.branches());
             case Command.Suspend suspend -> addsBranches(state, suspend.id(), suspend.branches());
+            case Command.CancelTurn cancel -> addsBranches(state, cancel.id(), cancel.branches());
             case Command.ReportCall report ->
                 startsWork(command) || addsBranches(state, report.id(), report.branches());
             case Command.InquireExpired inquiry -> state.table().find(inquiry.id()) == null;

@@ -184,6 +184,7 @@ final class TransactionDecoder {
             case EVENT_KIND_CALL_REPORTED -> TransactionEvent.Kind.CALL_REPORTED;
             case EVENT_KIND_SUSPENDED -> TransactionEvent.Kind.SUSPENDED;
             case EVENT_KIND_RESUMED -> TransactionEvent.Kind.RESUMED;
+            case EVENT_KIND_TURN_CANCELLED -> TransactionEvent.Kind.TURN_CANCELLED;
             case EVENT_KIND_COMMIT_DECIDED -> TransactionEvent.Kind.COMMIT_DECIDED;
             case EVENT_KIND_ABORT_DECIDED -> TransactionEvent.Kind.ABORT_DECIDED;
             case EVENT_KIND_BRANCH_ACKNOWLEDGED -> TransactionEvent.Kind.BRANCH_ACKNOWLEDGED;

@@ -146,6 +146,7 @@ final class TransactionEncoder {
             case CALL_REPORTED -> EventKindRecord.EVENT_KIND_CALL_REPORTED;
             case SUSPENDED -> EventKindRecord.EVENT_KIND_SUSPENDED;
             case RESUMED -> EventKindRecord.EVENT_KIND_RESUMED;
+            case TURN_CANCELLED -> EventKindRecord.EVENT_KIND_TURN_CANCELLED;
             case COMMIT_DECIDED -> EventKindRecord.EVENT_KIND_COMMIT_DECIDED;
             case ABORT_DECIDED -> EventKindRecord.EVENT_KIND_ABORT_DECIDED;
             case BRANCH_ACKNOWLEDGED -> EventKindRecord.EVENT_KIND_BRANCH_ACKNOWLEDGED;

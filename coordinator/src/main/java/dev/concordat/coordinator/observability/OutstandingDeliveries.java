@@ -25,7 +25,8 @@ record OutstandingDeliveries(int hazards, @Nullable LogTime oldestDecision, int 
         int blocked = 0;
         LogTime oldest = null;
         for (TransactionId id : state.table().unfinished()) {
-            if (!(state.table().find(id) instanceof Undelivered undelivered)) {
+            Undelivered undelivered = Undelivered.partOf(state.table().find(id));
+            if (undelivered == null) {
                 continue;
             }
             if (oldest == null || undelivered.decidedAt().isBefore(oldest)) {

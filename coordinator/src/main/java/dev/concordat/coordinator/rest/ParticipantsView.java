@@ -86,6 +86,10 @@ record ParticipantsView(List<ParticipantView> participants) {
         SortedMap<ParticipantName, Integer> counts = new TreeMap<>();
         for (TransactionId id : state.table().unfinished()) {
             GlobalTransaction transaction = state.table().find(id);
+            Undelivered part = Undelivered.partOf(transaction);
+            if (part != null) {
+                transaction = part;
+            }
             if (transaction == null) {
                 continue;
             }

@@ -6,6 +6,7 @@ import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.Instance;
 import dev.concordat.coordinator.transaction.Rejection;
 import dev.concordat.coordinator.transaction.Reply;
+import dev.concordat.coordinator.transaction.Turn;
 import dev.concordat.coordinator.web.problem.Problem;
 import dev.concordat.coordinator.web.problem.ProblemException;
 import dev.concordat.protocol.Limits;
@@ -113,16 +114,24 @@ final class Rejections {
                 Problem.SAGA_CONFLICT
                         .because("Branch " + refusal.branch()
                                 + " is not a step, and the saga's timeout exceeds concordat.max-lifetime, which limits"
-                                + " how long a branch may stay prepared: make the work a step, or shorten the timeout."
-                                + " Nothing was decided.")
+                                + " how long a branch may stay prepared. Such a saga can prepare only in the turn that commits it,"
+                                + " within that turn's timeout and from feature level 12: move the write there, make it a step, or"
+                                + " shorten the timeout. Nothing was decided.")
                         .withTransaction(refusal.transaction());
             case Rejection.TurnConflict conflict ->
                 Problem.SAGA_CONFLICT
-                        .because("The saga is " + (conflict.current().suspended() ? "suspended after" : "running in")
+                        .because("The saga is " + stateOf(conflict.current())
                                 + " turn " + conflict.current().number()
                                 + ", which this request does not fit: read the saga, and resume it once it is"
                                 + " suspended. Nothing was done.")
                         .withTransaction(conflict.transaction());
+            case Rejection.TurnCancelled cancelled ->
+                Problem.TURN_CANCELLED
+                        .because(
+                                "The request belongs to a turn of the saga that was cancelled, because it failed, timed out"
+                                        + " or sent no heartbeats. None of that turn's work commits, and the other turns are not"
+                                        + " affected: resume the saga again. Nothing was done.")
+                        .withTransaction(cancelled.transaction());
             case Rejection.BranchUnknown unknown ->
                 Problem.BRANCH_UNKNOWN
                         .because("The transaction has no branch " + unknown.branch()
@@ -160,6 +169,10 @@ final class Rejections {
                         "The participant directory is full, so nothing was registered. It holds 10,000 participants and"
                                 + " 1,000 instances of each: remove instances that no longer exist, and register again.");
         };
+    }
+
+    private static String stateOf(Turn turn) {
+        return turn.suspended() ? "suspended after" : turn.isRunning() ? "running in" : "cancelling";
     }
 
     private static String withDatabases(Instance instance) {

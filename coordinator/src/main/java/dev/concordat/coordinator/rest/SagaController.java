@@ -79,7 +79,8 @@ final class SagaController {
     private Reply.Accepted apply(@Nullable TransactionId id, @Nullable SagaRequest body, HttpServletRequest http) {
         SagaRequest request = body == null ? new SagaRequest(null, null) : body;
         Duration timeout = Objects.requireNonNullElse(request.timeout(), defaultTimeout);
-        return Rejections.acceptedOrThrow(coordinator.beginSaga(id, request.name(), timeout, Requesters.of(http)));
+        return Rejections.acceptedOrThrow(coordinator.beginSaga(
+                id, request.name(), timeout, TurnController.heartbeatOf(http, coordinator), Requesters.of(http)));
     }
 
     private ResponseEntity<TransactionView> respond(HttpStatus status, GlobalTransaction saga) {

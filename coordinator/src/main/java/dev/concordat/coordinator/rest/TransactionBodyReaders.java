@@ -12,6 +12,7 @@ import dev.concordat.protocol.AbortRequest;
 import dev.concordat.protocol.BeginRequest;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.CancelTurnRequest;
 import dev.concordat.protocol.CommitRequest;
 import dev.concordat.protocol.CommitsRequest;
 import dev.concordat.protocol.GroupedCommit;
@@ -49,27 +50,18 @@ final class TransactionBodyReaders implements BodyReaders {
 
     @Override
     public Map<Class<?>, Function<JsonFields, ?>> all() {
-        return Map.of(
-                BeginRequest.class,
-                this::begin,
-                SagaRequest.class,
-                this::saga,
-                SuspendRequest.class,
-                this::suspend,
-                ResumeRequest.class,
-                TransactionBodyReaders::resume,
-                BranchRequest.class,
-                TransactionBodyReaders::branch,
-                CommitRequest.class,
-                this::commit,
-                CommitsRequest.class,
-                this::commits,
-                AbortRequest.class,
-                this::abort,
-                OutcomesRequest.class,
-                this::outcomes,
-                ResolveRequest.class,
-                TransactionBodyReaders::resolve);
+        return Map.ofEntries(
+                Map.entry(BeginRequest.class, this::begin),
+                Map.entry(SagaRequest.class, this::saga),
+                Map.entry(SuspendRequest.class, this::suspend),
+                Map.entry(ResumeRequest.class, TransactionBodyReaders::resume),
+                Map.entry(CancelTurnRequest.class, TransactionBodyReaders::cancelTurn),
+                Map.entry(BranchRequest.class, TransactionBodyReaders::branch),
+                Map.entry(CommitRequest.class, this::commit),
+                Map.entry(CommitsRequest.class, this::commits),
+                Map.entry(AbortRequest.class, this::abort),
+                Map.entry(OutcomesRequest.class, this::outcomes),
+                Map.entry(ResolveRequest.class, TransactionBodyReaders::resolve));
     }
 
     /** Returns the maximum timeout under the cluster's current policy. */
@@ -102,6 +94,14 @@ final class TransactionBodyReaders implements BodyReaders {
                 fields.index("turn", Integer.MAX_VALUE),
                 fields.text("claim", Texts.MAX_NAME),
                 fields.value("timeout", text -> Durations.parse(text, ChronoUnit.FOREVER.getDuration())));
+    }
+
+    private static CancelTurnRequest cancelTurn(JsonFields fields) {
+        return new CancelTurnRequest(
+                fields.index("turn", Integer.MAX_VALUE),
+                fields.text("claim", Texts.MAX_NAME),
+                fields.optionalReason("reason"),
+                branches(fields));
     }
 
     private static BranchRequest branch(JsonFields fields) {

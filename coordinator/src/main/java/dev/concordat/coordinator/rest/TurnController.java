@@ -5,20 +5,28 @@ import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.transaction.Active;
 import dev.concordat.coordinator.transaction.Command;
+import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.Rejection;
 import dev.concordat.coordinator.web.auth.Callers;
 import dev.concordat.coordinator.web.request.Identifiers;
+import dev.concordat.protocol.AbortReason;
+import dev.concordat.protocol.CancelTurnRequest;
 import dev.concordat.protocol.ResumeRequest;
 import dev.concordat.protocol.SagaView;
 import dev.concordat.protocol.SuspendRequest;
 import dev.concordat.protocol.TransactionView;
+import dev.concordat.protocol.internal.HeartbeatTerms;
 import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.enums.ParameterIn;
+import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -26,7 +34,7 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Suspends and resumes sagas, and shows which of them are running. */
+/** Suspends and resumes sagas, cancels their turns, and shows which of them are running. */
 @RestController
 @RequestMapping("/v1/sagas")
 @Tag(name = "Transactions")
@@ -60,8 +68,9 @@ final class TurnController {
             description = "The 100 that have been running longest. The process of an old one has probably died.")
     @ApiResponse(responseCode = "200", description = "the sagas, longest first")
     RunningSagas list() {
-        return new RunningSagas(coordinator.read().table().longestRunningSagas(MAX_LISTED).stream()
-                .map(ViewMapper::turnOf)
+        CoordinatorState state = coordinator.read();
+        return new RunningSagas(state.table().longestRunningSagas(MAX_LISTED).stream()
+                .map(saga -> ViewMapper.turnOf(saga, state.nodes()))
                 .toList());
     }
 
@@ -78,7 +87,7 @@ final class TurnController {
             throw Rejections.problem(new Rejection.NotASaga(found.id()));
         }
         return switch (found) {
-            case Active saga -> ViewMapper.turnOf(saga);
+            case Active saga -> ViewMapper.turnOf(saga, coordinator.applied().nodes());
             case Decided decided -> throw Rejections.problem(new Rejection.AlreadyDecided(decided));
         };
     }
@@ -105,8 +114,14 @@ final class TurnController {
     @Operation(
             operationId = "resumeSaga",
             summary = "Start the next turn of a suspended saga",
-            description = "Only for the saga's owner. Idempotent for a claim. Aborts the saga if its running turn has"
-                    + " exceeded its timeout.")
+            description = "Only for the saga's owner. Idempotent for a claim. Ends a running turn that has exceeded its"
+                    + " timeout: alone if it has declared heartbeats, and otherwise by aborting the saga.",
+            parameters =
+                    @Parameter(
+                            name = HeartbeatTerms.HEADER,
+                            in = ParameterIn.HEADER,
+                            description = "The turn's heartbeat terms. It is cancelled once its heartbeats end",
+                            schema = @Schema(type = "string")))
     @ApiResponse(responseCode = "200", description = "the claim has the turn")
     TransactionView resume(@PathVariable String id, @RequestBody ResumeRequest body, HttpServletRequest http) {
         Command.Resume command = new Command.Resume(
@@ -114,7 +129,36 @@ final class TurnController {
                 body.turn(),
                 body.claim(),
                 body.timeout(),
-                Requesters.of(http).principal());
+                Requesters.of(http).principal(),
+                heartbeatOf(http, coordinator));
         return viewMapper.of(TransactionController.committedOrThrow(coordinator.resume(command)));
+    }
+
+    @PostMapping("/{id}/cancel-turn")
+    @AllowedTo(Role.CLIENT)
+    @Operation(
+            operationId = "cancelTurn",
+            summary = "Undo the running turn of a saga, and leave the saga open",
+            description = "Only for the saga's owner, from feature level 12. Idempotent. Cancels the branches whose"
+                    + " ids begin with t, the turn's number and a dot, last first, and then suspends the saga.")
+    @ApiResponse(responseCode = "200", description = "the turn is cancelled, or is being cancelled")
+    TransactionView cancel(@PathVariable String id, @RequestBody CancelTurnRequest body, HttpServletRequest http) {
+        Command.CancelTurn command = new Command.CancelTurn(
+                identifiers.transaction(id),
+                body.turn(),
+                body.claim(),
+                AbortReason.REQUESTED,
+                body.reason(),
+                branchConverter.convert(body.branches()),
+                Requesters.of(http).principal());
+        return viewMapper.of(TransactionController.committedOrThrow(coordinator.cancelTurn(command)));
+    }
+
+    /** Returns the terms that a turn declares. Below level 12 they are ignored, as a node of 0.11.0 ignores them. */
+    static @Nullable HeartbeatTerms heartbeatOf(HttpServletRequest http, Coordinator coordinator) {
+        String header = http.getHeader(HeartbeatTerms.HEADER);
+        return header == null || !coordinator.applied().nodes().canCancelTurns()
+                ? null
+                : Identifiers.parse("the header " + HeartbeatTerms.HEADER, header, HeartbeatTerms::parseHeader);
     }
 }

@@ -4,6 +4,7 @@ import dev.concordat.coordinator.transaction.Aborted;
 import dev.concordat.coordinator.transaction.Aborting;
 import dev.concordat.coordinator.transaction.Active;
 import dev.concordat.coordinator.transaction.Branch;
+import dev.concordat.coordinator.transaction.ClusterNodes;
 import dev.concordat.coordinator.transaction.Committed;
 import dev.concordat.coordinator.transaction.Committing;
 import dev.concordat.coordinator.transaction.Decided;
@@ -39,15 +40,16 @@ public final class ViewMapper {
         this.clock = clock;
     }
 
-    static SagaView turnOf(Active saga) {
+    static SagaView turnOf(Active saga, ClusterNodes nodes) {
         Turn turn = saga.turn();
         return new SagaView(
                 saga.id().value(),
                 saga.header().name(),
-                turn.suspended() ? SagaView.SUSPENDED : SagaView.RUNNING,
+                turn.suspended() ? SagaView.SUSPENDED : turn.isRunning() ? SagaView.RUNNING : SagaView.CANCELLING,
                 turn.number(),
                 turn.since().instant(),
-                instant(turn.expiresAt()));
+                instant(turn.expiresAt()),
+                nodes.canCancelTurns() ? turn.lastCancelled() : null);
     }
 
     public TransactionView of(GlobalTransaction transaction) {
@@ -88,7 +90,8 @@ public final class ViewMapper {
     }
 
     BranchView of(GlobalTransaction transaction, Branch branch) {
-        Branch blocker = transaction instanceof Undelivered open ? open.blockerOf(branch) : null;
+        Undelivered open = Undelivered.partOf(transaction);
+        Branch blocker = open != null && open.branches().find(branch.id()) != null ? open.blockerOf(branch) : null;
         return new BranchView(
                 branch.id().value(),
                 branch.participant().value(),

@@ -18,6 +18,7 @@ import dev.concordat.protocol.Outcome;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.AbortPrefix;
+import dev.concordat.protocol.internal.HeartbeatTerms;
 import dev.concordat.protocol.internal.TicketContext;
 import dev.concordat.protocol.internal.id.TransactionIds;
 import java.time.Duration;
@@ -81,12 +82,12 @@ public final class Coordinator {
      * @throws RecentlyRestoredException if transactions cannot begin yet after a restore
      */
     public Reply begin(@Nullable String name, Duration timeout, Requester requester) {
-        return begin(ids.next(), name, timeout, false, null, requester);
+        return begin(ids.next(), name, timeout, false, null, null, requester);
     }
 
     /** Like {@link #begin}, and lets calls join with the ticket. */
     public Reply beginWithTicket(@Nullable String name, Duration timeout, String ticket, Requester requester) {
-        return begin(ids.next(), name, timeout, false, TicketContext.hashOf(ticket), requester);
+        return begin(ids.next(), name, timeout, false, TicketContext.hashOf(ticket), null, requester);
     }
 
     /**
@@ -94,8 +95,13 @@ public final class Coordinator {
      *
      * @param id null for a new id
      */
-    public Reply beginSaga(@Nullable TransactionId id, @Nullable String name, Duration timeout, Requester requester) {
-        return begin(id == null ? ids.next() : id, name, timeout, true, null, requester);
+    public Reply beginSaga(
+            @Nullable TransactionId id,
+            @Nullable String name,
+            Duration timeout,
+            @Nullable HeartbeatTerms heartbeat,
+            Requester requester) {
+        return begin(id == null ? ids.next() : id, name, timeout, true, null, heartbeat, requester);
     }
 
     private Reply begin(
@@ -104,6 +110,7 @@ public final class Coordinator {
             Duration timeout,
             boolean saga,
             @Nullable String ticketHash,
+            @Nullable HeartbeatTerms heartbeat,
             Requester requester) {
         transactionAdmission.admit(id, log.applied());
         if (log.applied().isLostInRestore(id)
@@ -111,8 +118,8 @@ public final class Coordinator {
             throw new RecentlyRestoredException(
                     log.applied().table().lostUntil().instant());
         }
-        return log.apply(
-                new Command.Begin(id, name, timeout, requester.principal(), saga, ticketHash, requester.origin()));
+        return log.apply(new Command.Begin(
+                id, name, timeout, requester.principal(), saga, ticketHash, requester.origin(), heartbeat));
     }
 
     /** Adds a branch, or a vote to a branch. */
@@ -133,6 +140,11 @@ public final class Coordinator {
 
     /** Resumes a saga, on the same terms as {@link #suspend}. */
     public Reply resume(Command.Resume command) {
+        return log.apply(command);
+    }
+
+    /** Cancels a turn of a saga, on the same terms as {@link #suspend}. */
+    public Reply cancelTurn(Command.CancelTurn command) {
         return log.apply(command);
     }
 

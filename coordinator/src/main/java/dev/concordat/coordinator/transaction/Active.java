@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.transaction;
 
 import dev.concordat.protocol.AbortReason;
+import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.internal.Origin;
 import java.util.Objects;
@@ -71,11 +72,47 @@ public record Active(
         return !now.isBefore(deadline());
     }
 
+    /** Returns when the saga or its turn must end. The turn of a long saga must if it has prepared branches. */
+    LogTime dueAt() {
+        LogTime turnExpiry = storedTurn != null && hasBranchesOfOneTurn() ? storedTurn.expiresAt() : null;
+        return turnExpiry == null ? deadline() : LogTime.min(deadline(), turnExpiry);
+    }
+
+    /** Whether this is a long saga with branches that it cannot keep beyond the turn. */
+    boolean hasBranchesOfOneTurn() {
+        return header.kind() == TransactionKind.LONG_SAGA
+                && branches.anyMatch(branch -> !header.kind().allows(branch));
+    }
+
+    /** Whether a long saga can still commit a prepared branch with this id: only in its own turn, and within that turn's limits (R22). */
+    boolean admitsPrepared(BranchId branch, CoordinatorState state) {
+        Turn turn = turn();
+        return state.nodes().canCancelTurns()
+                && turn.isRunning()
+                && turn.owns(branch)
+                && !turn.isExpired(state.now())
+                && !state.isTooOld(turn.since());
+    }
+
+    /** Returns the branches of the cancelled turn as an abort of their own; null unless one of them is open. */
+    public @Nullable Aborting cancellation() {
+        Turn turn = storedTurn;
+        if (turn == null || !turn.isCancelled()) {
+            return null;
+        }
+        Branches own = new Branches(branches.filter(branch -> turn.owns(branch.id())));
+        return own.anyOpen() ? new Aborting(header, AbortReason.REQUESTED, turn.since(), own, timeline) : null;
+    }
+
+    Active with(Branches changed, Timeline newTimeline) {
+        return new Active(header, changed, newTimeline, storedTurn, calls);
+    }
+
     /** Returns why this kind of transaction cannot have these branches, or null if it can. */
     @Nullable
-    Rejection refusalOf(Branches merged) {
+    Rejection refusalOf(Branches merged, CoordinatorState state) {
         for (Branch branch : merged.all()) {
-            if (!header.kind().allows(branch)) {
+            if (!header.kind().allows(branch) && !(isSaga() && admitsPrepared(branch.id(), state))) {
                 return isSaga() ? new Rejection.OnlySteps(id(), branch.id()) : new Rejection.NotASaga(id());
             }
         }

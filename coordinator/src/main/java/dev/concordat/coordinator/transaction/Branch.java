@@ -129,6 +129,11 @@ public record Branch(
         return new Branch(spec, state, new DeliveryRecord(delivery.attempts(), null, null, null), resolution);
     }
 
+    Branch withoutVote() {
+        BranchSpec unvoted = new BranchSpec(id(), participant(), callback(), null, instance(), isStep());
+        return new Branch(unvoted, state, delivery, resolution);
+    }
+
     Branch resetForRetry() {
         return new Branch(spec, stateAfter(vote()), delivery.dueNow(), null);
     }

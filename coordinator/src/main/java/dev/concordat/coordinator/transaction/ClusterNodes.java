@@ -16,6 +16,9 @@ public record ClusterNodes(int level, TreePMap<String, ClusterNode> nodes) {
     /** The level of a new cluster, until its first node has announced itself. */
     public static final int FIRST_LEVEL = 1;
 
+    /** The level from which a turn of a saga can be cancelled alone, and a long saga can commit prepared branches. */
+    public static final int TURN_CANCELLATION_LEVEL = 12;
+
     /** The level from which every node can read summaries in a snapshot. */
     static final int SUMMARIES_LEVEL = 3;
 
@@ -47,6 +50,10 @@ public record ClusterNodes(int level, TreePMap<String, ClusterNode> nodes) {
 
     public @Nullable ClusterNode find(String node) {
         return nodes.get(node);
+    }
+
+    public boolean canCancelTurns() {
+        return level >= TURN_CANCELLATION_LEVEL;
     }
 
     boolean hasRevisedLocks() {

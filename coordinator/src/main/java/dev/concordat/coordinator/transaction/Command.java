@@ -7,6 +7,7 @@ import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.HeartbeatTerms;
 import dev.concordat.protocol.internal.Origin;
 import java.time.Duration;
 import java.util.Collections;
@@ -34,6 +35,7 @@ public sealed interface Command {
      * @param saga whether to begin a saga. The proposer limits its timeout, which may exceed {@code max-lifetime}
      * @param ticketHash the SHA-256 of the ticket with which calls may join, or null if there is none
      * @param origin here and below, where the transaction began, or null if that is unknown. Its name is used if there is no other
+     * @param heartbeat the terms of a saga's first turn, or null if it sends no heartbeats
      */
     record Begin(
             TransactionId id,
@@ -42,8 +44,20 @@ public sealed interface Command {
             @Nullable String owner,
             boolean saga,
             @Nullable String ticketHash,
-            @Nullable Origin origin)
+            @Nullable Origin origin,
+            @Nullable HeartbeatTerms heartbeat)
             implements OfTransaction {
+
+        public Begin(
+                TransactionId id,
+                @Nullable String name,
+                Duration timeout,
+                @Nullable String owner,
+                boolean saga,
+                @Nullable String ticketHash,
+                @Nullable Origin origin) {
+            this(id, name, timeout, owner, saga, ticketHash, origin, null);
+        }
 
         public Begin(
                 TransactionId id,
@@ -64,7 +78,7 @@ public sealed interface Command {
         }
 
         public Begin withOrigin(@Nullable Origin newOrigin) {
-            return new Begin(id, name, timeout, owner, saga, ticketHash, newOrigin);
+            return new Begin(id, name, timeout, owner, saga, ticketHash, newOrigin, heartbeat);
         }
     }
 
@@ -114,16 +128,46 @@ public sealed interface Command {
     }
 
     /**
-     * Starts the next turn of a suspended saga, or aborts a saga whose running turn has expired.
+     * Starts the next turn of a suspended saga, or ends a running turn that has expired.
      *
      * @param claim a unique name, by which a duplicate of the command is recognized
+     * @param heartbeat the terms of the turn, or null if it sends no heartbeats
      */
     record Resume(
             TransactionId id,
             int turn,
             String claim,
             Duration timeout,
-            @Nullable String owner) implements OfTransaction {}
+            @Nullable String owner,
+            @Nullable HeartbeatTerms heartbeat)
+            implements OfTransaction {
+
+        public Resume(TransactionId id, int turn, String claim, Duration timeout, @Nullable String owner) {
+            this(id, turn, claim, timeout, owner, null);
+        }
+    }
+
+    /**
+     * Undoes the running turn of a saga, which is then suspended again.
+     *
+     * @param claim as in {@link Suspend}
+     * @param text why the turn failed, for the timeline
+     * @param branches the turn's branches, as in {@link DecideAbort}
+     */
+    record CancelTurn(
+            TransactionId id,
+            int turn,
+            @Nullable String claim,
+            AbortReason reason,
+            @Nullable String text,
+            List<BranchSpec> branches,
+            @Nullable String owner)
+            implements OfTransaction {
+
+        public CancelTurn {
+            branches = List.copyOf(branches);
+        }
+    }
 
     /**
      * Decides to commit the given and the enlisted branches, all of which must have voted (R3).

@@ -129,7 +129,7 @@ public record CoordinatorState(
     public Outcome outcomeOf(TransactionId id, BranchId branch, @Nullable ParticipantName participant) {
         GlobalTransaction existing = table.find(id);
         if (existing != null) {
-            return InquiryRules.outcomeOf(existing, branch, participant);
+            return InquiryRules.outcomeOf(this, existing, branch, participant);
         }
         return isForgotten(id) ? Outcome.ABORT : Outcome.PENDING;
     }
@@ -147,7 +147,8 @@ public record CoordinatorState(
     public long countOutstanding() {
         long count = 0;
         for (TransactionId id : table.unfinished()) {
-            if (table.find(id) instanceof Undelivered undelivered) {
+            Undelivered undelivered = Undelivered.partOf(table.find(id));
+            if (undelivered != null) {
                 for (Branch branch : undelivered.branches().all()) {
                     count += branch.awaitsDelivery() ? 1 : 0;
                 }

@@ -32,6 +32,9 @@ final class DecisionRules {
         if (GlobalTransaction.isOwnedByOther(existing, command.owner())) {
             return state.rejected(new Rejection.NotOwner(command.id()));
         }
+        if (TurnCancellation.isFromCancelledTurn(state, existing, command.branches())) {
+            return state.rejected(new Rejection.TurnCancelled(command.id()));
+        }
         return switch (existing) {
             case null -> commitUnknown(state, command);
             case Active active ->
@@ -80,12 +83,16 @@ final class DecisionRules {
         if (active.isExpired(state.now())) {
             return abort(state, active, AbortReason.DEADLINE_PASSED, null, command.branches());
         }
+        Turn turn = active.storedTurn();
+        if (turn != null && turn.isCancelled()) {
+            return state.rejected(new Rejection.TurnCancelled(active.id()));
+        }
         Transition miscounted = CallRules.checkCount(state, active, command);
         if (miscounted != null) {
             return miscounted;
         }
         return withMergedBranches(state, active.id(), active.branches(), command.branches(), merged -> {
-            Rejection refusal = active.refusalOf(merged);
+            Rejection refusal = active.refusalOf(merged, state);
             if (refusal != null) {
                 return state.rejected(refusal);
             }
@@ -149,6 +156,9 @@ final class DecisionRules {
         GlobalTransaction existing = state.find(command.id());
         if (GlobalTransaction.isOwnedByOther(existing, command.owner())) {
             return state.rejected(new Rejection.NotOwner(command.id()));
+        }
+        if (TurnCancellation.isFromCancelledTurn(state, existing, command.branches())) {
+            return state.rejected(new Rejection.TurnCancelled(command.id()));
         }
         return switch (existing) {
             case null -> abortUnknown(state, command);
@@ -217,9 +227,12 @@ final class DecisionRules {
     }
 
     static Transition expire(CoordinatorState state, Command.AbortIfExpired command) {
-        return state.find(command.id()) instanceof Active active && active.isExpired(state.now())
+        if (!(state.find(command.id()) instanceof Active active) || state.now().isBefore(active.dueAt())) {
+            return state.withoutResult();
+        }
+        return active.isExpired(state.now())
                 ? abort(state, active, AbortReason.DEADLINE_PASSED, null, List.of())
-                : state.withoutResult();
+                : TurnRules.expire(state, active);
     }
 
     private static Transition withMergedBranches(

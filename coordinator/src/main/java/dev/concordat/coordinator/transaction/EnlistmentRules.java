@@ -32,8 +32,10 @@ final class EnlistmentRules {
         Header header = command.saga()
                 ? new Header(command.id(), command.name(), requested, command.owner(), null, sagaKind, 0)
                 : new Header(command.id(), command.name(), LogTime.min(latest, requested), command.owner());
+        Active begun = Active.begin(header.withOrigin(command.origin()), command.ticketHash(), state.now());
         return state.stored(
-                Active.begin(header.withOrigin(command.origin()), command.ticketHash(), state.now()), List.of());
+                command.heartbeat() == null ? begun : begun.with(begun.turn().with(command.heartbeat(), null)),
+                List.of());
     }
 
     static Transition enlist(CoordinatorState state, Command.Enlist command) {
@@ -60,6 +62,9 @@ final class EnlistmentRules {
     }
 
     private static Transition enlist(CoordinatorState state, Active active, BranchSpec branch) {
+        if (TurnCancellation.isStale(active, branch.branch())) {
+            return state.rejected(new Rejection.TurnCancelled(active.id()));
+        }
         boolean changesTurn = active.storedTurn() != null
                 && TurnMarkers.isMarker(branch.branch())
                 && active.branches().find(branch.branch()) == null;
@@ -79,9 +84,20 @@ final class EnlistmentRules {
                 if (merged.branches().all().size() > Limits.MAX_BRANCHES) {
                     yield state.rejected(new Rejection.TooManyBranches(active.id()));
                 }
-                Rejection refusal = active.refusalOf(merged.branches());
-                yield refusal != null ? state.rejected(refusal) : state.stored(changed, List.of());
+                Rejection refusal = active.refusalOf(merged.branches(), state);
+                yield refusal != null ? state.rejected(refusal) : state.stored(limitTurn(state, changed), List.of());
             }
         };
+    }
+
+    /** Lets the turn of a long saga expire within {@code max-lifetime} once it has a prepared branch (R22). */
+    private static Active limitTurn(CoordinatorState state, Active saga) {
+        if (!saga.hasBranchesOfOneTurn()) {
+            return saga;
+        }
+        Turn turn = saga.turn();
+        LogTime latest = turn.since().plus(state.policy().maxLifetime());
+        LogTime expiry = turn.expiresAt();
+        return saga.with(turn.withTimes(turn.since(), expiry == null ? latest : LogTime.min(expiry, latest)));
     }
 }

@@ -21,7 +21,7 @@ final class InquiryRules {
     static Transition inquireExpired(CoordinatorState state, Command.InquireExpired command) {
         GlobalTransaction existing = state.find(command.id());
         if (existing != null) {
-            return withOutcome(state, outcomeOf(existing, command.branch(), null));
+            return withOutcome(state, outcomeOf(state, existing, command.branch(), null));
         }
         return switch (state.refusalOfUnknown(command.id())) {
             case null -> {
@@ -42,12 +42,20 @@ final class InquiryRules {
         };
     }
 
-    static Outcome outcomeOf(GlobalTransaction transaction, BranchId branch, @Nullable ParticipantName participant) {
+    static Outcome outcomeOf(
+            CoordinatorState state,
+            GlobalTransaction transaction,
+            BranchId branch,
+            @Nullable ParticipantName participant) {
         Branch listed = transaction.branches().find(branch);
+        if (transaction instanceof Active saga && TurnCancellation.isStale(saga, branch)) {
+            Aborting turn = saga.cancellation();
+            return listed != null && turn != null && mustWait(turn, listed) ? Outcome.PENDING : Outcome.ABORT;
+        }
         if (listed == null || (participant != null && !listed.participant().equals(participant))) {
-            // No branch can join a decision. A long saga commits only steps, which are enlisted before their work.
-            boolean mayJoin =
-                    transaction instanceof Active && transaction.header().kind() != TransactionKind.LONG_SAGA;
+            // No branch can join a decision. A long saga's steps are enlisted before their work.
+            boolean mayJoin = transaction instanceof Active active
+                    && (active.header().kind() != TransactionKind.LONG_SAGA || active.admitsPrepared(branch, state));
             return mayJoin ? Outcome.PENDING : Outcome.ABORT;
         }
         if (!(transaction instanceof Decided decided) || mustWait(decided, listed)) {

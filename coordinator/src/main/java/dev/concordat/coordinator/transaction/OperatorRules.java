@@ -12,7 +12,10 @@ final class OperatorRules {
     static Transition retry(CoordinatorState state, Command.Retry command) {
         return switch (state.find(command.id())) {
             case null -> state.rejectedAsUnknown(command.id());
-            case Active active -> state.unchanged(active);
+            case Active active -> {
+                Aborting turn = active.cancellation();
+                yield turn == null ? state.unchanged(active) : retry(state, turn, command);
+            }
             case Finished finished -> state.unchanged(finished);
             case Undelivered undelivered -> retry(state, undelivered, command);
         };
@@ -32,7 +35,7 @@ final class OperatorRules {
             open.deliveries().forEach(delivery -> effects.add(new Effect.DeliverNow(delivery)));
         }
         effects.add(new Effect.OperatorActed(state.now(), command));
-        return state.stored(after, effects);
+        return DeliveryRules.store(state, after, timeline, effects);
     }
 
     /** Records an operator action if the decision needed operator rights because another principal is the owner. */
@@ -59,7 +62,12 @@ final class OperatorRules {
     static Transition resolve(CoordinatorState state, Command.Resolve command) {
         return switch (state.find(command.id())) {
             case null -> state.rejectedAsUnknown(command.id());
-            case Active active -> state.rejected(new Rejection.NotResolvable(active.id(), command.branch()));
+            case Active active -> {
+                Aborting turn = active.cancellation();
+                yield turn != null && active.turn().owns(command.branch())
+                        ? resolve(state, turn, command)
+                        : state.rejected(new Rejection.NotResolvable(active.id(), command.branch()));
+            }
             case Decided decided -> resolve(state, decided, command);
         };
     }
@@ -71,7 +79,7 @@ final class OperatorRules {
         }
         Resolution before = branch.resolution();
         if (before != null && before.outcome() == command.resolution().outcome()) {
-            return state.unchanged(decided);
+            return DeliveryRules.unchanged(state, decided);
         }
         if (!(decided instanceof Undelivered undelivered) || !branch.isOpen()) {
             return state.rejected(new Rejection.NotResolvable(decided.id(), command.branch()));

@@ -26,6 +26,7 @@ public final class Protocol {
             case Command.ReportCall report -> CallRules.report(state, report);
             case Command.Suspend suspend -> TurnRules.suspend(state, suspend);
             case Command.Resume resume -> TurnRules.resume(state, resume);
+            case Command.CancelTurn cancel -> TurnRules.cancel(state, cancel);
             case Command.DecideCommit decide -> DecisionRules.commit(state, decide);
             case Command.DecideAbort decide -> DecisionRules.abort(state, decide);
             case Command.AbortIfExpired expire -> DecisionRules.expire(state, expire);

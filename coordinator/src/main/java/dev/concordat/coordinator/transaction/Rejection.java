@@ -46,11 +46,14 @@ public sealed interface Rejection {
     /** The command needs a saga, and the transaction is an ordinary one. */
     record NotASaga(TransactionId transaction) implements Rejection {}
 
-    /** The branch is not a step, and the saga's timeout exceeds {@code max-lifetime}. */
+    /** The branch is not a step, the saga's timeout exceeds {@code max-lifetime}, and the branch would outlast its turn. */
     record OnlySteps(TransactionId transaction, BranchId branch) implements Rejection {}
 
     /** The command does not fit the saga's current turn. */
     record TurnConflict(TransactionId transaction, Turn current) implements Rejection {}
+
+    /** The command comes from a turn that was cancelled. */
+    record TurnCancelled(TransactionId transaction) implements Rejection {}
 
     /** The transaction has no such branch. */
     record BranchUnknown(TransactionId transaction, BranchId branch) implements Rejection {}

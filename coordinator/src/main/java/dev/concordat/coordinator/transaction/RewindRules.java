@@ -93,12 +93,7 @@ final class RewindRules {
 
     private Turn rewind(Turn turn) {
         LogTime start = turn.since();
-        return new Turn(
-                turn.number(),
-                turn.claim(),
-                turn.suspended(),
-                shifted(start, start),
-                shiftedIfSet(turn.expiresAt(), start));
+        return turn.withTimes(shifted(start, start), shiftedIfSet(turn.expiresAt(), start));
     }
 
     private InstanceDirectory rewind(InstanceDirectory directory) {

@@ -33,6 +33,15 @@ public record Timeline(List<TransactionEvent> events, boolean isSummary) {
                 List.of(decided, new TransactionEvent(completedAt, TransactionEvent.Kind.COMPLETED, null)), true);
     }
 
+    /** Drops the events with these details if there are too many, because a saga can enlist and remove branches indefinitely. */
+    Timeline withoutEventsIfFull(List<String> details) {
+        return events.size() < MAX_REPEATABLE_SIZE
+                ? this
+                : new Timeline(events.stream()
+                        .filter(event -> event.detail() == null || !details.contains(event.detail()))
+                        .toList());
+    }
+
     Timeline plus(LogTime at, TransactionEvent.Kind kind, @Nullable String detail) {
         if (!kind.isNaturallyBounded() && events.size() >= MAX_REPEATABLE_SIZE) {
             return this;

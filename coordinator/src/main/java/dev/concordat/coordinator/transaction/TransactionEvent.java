@@ -15,6 +15,7 @@ public record TransactionEvent(
         CALL_REPORTED(false),
         SUSPENDED(false),
         RESUMED(false),
+        TURN_CANCELLED(false),
         COMMIT_DECIDED(true),
         ABORT_DECIDED(true),
         BRANCH_ACKNOWLEDGED(true),

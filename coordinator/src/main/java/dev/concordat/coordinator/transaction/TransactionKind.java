@@ -6,14 +6,14 @@ public enum TransactionKind {
     ORDINARY,
     /** May have steps and prepared branches. */
     SAGA,
-    /** A saga whose timeout exceeds {@code max-lifetime}. It has no prepared branches, which would hold locks that long. */
+    /** A saga whose timeout exceeds {@code max-lifetime}. Its prepared branches last no longer than a turn, because they hold locks. */
     LONG_SAGA;
 
     public boolean isSaga() {
         return this != ORDINARY;
     }
 
-    /** Whether the branch may be enlisted in, and committed with, a transaction of this kind. */
+    /** Whether a transaction of this kind may have the branch for as long as it is active. */
     boolean allows(Branch branch) {
         return switch (this) {
             case ORDINARY -> !branch.isStep();

@@ -19,9 +19,9 @@ import org.pcollections.TreePSet;
  * a reader keeps its version while later entries are applied.
  *
  * @param byId the transactions kept in full, oldest id first
- * @param unfinished the active, committing and aborting transactions, except for active sagas: there may be very
+ * @param unfinished the active, committing and aborting transactions, except for active sagas without a turn to cancel: there may be very
  *     many of those for weeks, and scans of this index need none of them
- * @param activeSagas the number of active sagas
+ * @param activeSagas the number of those sagas
  * @param runningSagas the active sagas that are not suspended, by the start of their turn
  * @param deadlines the active transactions, by deadline
  * @param retained the finished transactions that may be summarized and forgotten, by the start of their retention
@@ -298,8 +298,8 @@ public record TransactionTable(
         return switch (transaction) {
             case Active active ->
                 new IndexKeys(
-                        active.isSaga() ? null : id,
-                        new DueEntry(active.deadline(), id),
+                        active.isSaga() && active.cancellation() == null ? null : id,
+                        new DueEntry(active.dueAt(), id),
                         null,
                         null,
                         runningKeyOf(active));

@@ -57,7 +57,7 @@ public final class TurnMarkers {
             return EnlistmentRules.add(
                     state, endsTurn ? saga.with(turn.suspendedAt(state.now())) : saga, List.of(marker));
         }
-        if (!turn.suspended() || !id.equals(RESUMED + (count(saga, RESUMED) + 1))) {
+        if (!turn.suspended() || turn.isCancelled() || !id.equals(RESUMED + (count(saga, RESUMED) + 1))) {
             return state.rejected(new Rejection.BranchConflict(saga.id(), marker.branch()));
         }
         // The markers of both kinds alternate, so the one that was left out is added too.

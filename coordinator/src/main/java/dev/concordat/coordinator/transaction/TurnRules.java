@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Suspends and resumes sagas. Each command names its turn, so a late or repeated one cannot affect another (R17). */
+/** Suspends and resumes sagas, and cancels their turns. Each command names its turn, so a late or repeated one cannot affect another (R17). */
 final class TurnRules {
 
     private static final String DIED = "the request that resumed the saga has died or exceeded its timeout";
@@ -23,7 +23,38 @@ final class TurnRules {
                 command.owner(),
                 saga -> suspend(state, saga, command),
                 // A later request may have committed before this one was repeated.
-                committed -> DecisionRules.repeatCommit(state, committed, command.branches()));
+                committed -> TurnCancellation.isFromCancelledTurn(state, committed, command.branches())
+                        ? state.rejected(new Rejection.TurnCancelled(command.id()))
+                        : DecisionRules.repeatCommit(state, committed, command.branches()));
+    }
+
+    static Transition cancel(CoordinatorState state, Command.CancelTurn command) {
+        return inSaga(
+                state,
+                command.id(),
+                command.owner(),
+                saga -> cancel(state, saga, command),
+                committed -> state.rejected(
+                        TurnCancellation.isFromCancelledTurn(state, committed, command.branches())
+                                ? new Rejection.TurnCancelled(command.id())
+                                : new Rejection.AlreadyCommitted(committed)));
+    }
+
+    private static Transition cancel(CoordinatorState state, Active saga, Command.CancelTurn command) {
+        Turn turn = saga.turn();
+        if (turn.isRunning() && command.turn() == turn.number() && Objects.equals(command.claim(), turn.claim())) {
+            return TurnCancellation.cancel(state, saga, command.reason(), command.text(), command.branches());
+        }
+        return command.turn() > 0 && command.turn() == turn.lastCancelled()
+                ? state.unchanged(saga)
+                : state.rejected(new Rejection.TurnConflict(saga.id(), turn));
+    }
+
+    /** Ends an expired turn. Only a request with heartbeats names its turn in a late commit, so any other ends with its saga. */
+    static Transition expire(CoordinatorState state, Active saga) {
+        return saga.turn().heartbeat() == null
+                ? DecisionRules.abort(state, saga, AbortReason.REQUESTED, DIED, List.of())
+                : TurnCancellation.cancel(state, saga, AbortReason.DEADLINE_PASSED, DIED, List.of());
     }
 
     static Transition resume(CoordinatorState state, Command.Resume command) {
@@ -65,6 +96,10 @@ final class TurnRules {
 
     private static Transition suspend(CoordinatorState state, Active saga, Command.Suspend command) {
         Turn turn = saga.turn();
+        if ((command.turn() > 0 && command.turn() == turn.lastCancelled())
+                || TurnCancellation.isFromCancelledTurn(state, saga, command.branches())) {
+            return state.rejected(new Rejection.TurnCancelled(saga.id()));
+        }
         if (command.turn() < turn.number() || (command.turn() == turn.number() && turn.suspended())) {
             return state.unchanged(saga);
         }
@@ -76,8 +111,8 @@ final class TurnRules {
                 && command.turn() == turn.number() + 1
                 && command.branches().isEmpty()) {
             // The request has given up on its resume, which may still arrive. Skipping its turn makes that one fail.
-            return state.stored(
-                    saga.with(new Turn(command.turn(), command.claim(), true, turn.since(), null)), List.of());
+            Turn skipped = turn.next(command.claim(), turn.since(), null).suspendedAt(turn.since());
+            return state.stored(TurnCancellation.withoutCancelledBranches(saga).with(skipped), List.of());
         }
         return state.rejected(new Rejection.TurnConflict(saga.id(), turn));
     }
@@ -98,19 +133,30 @@ final class TurnRules {
 
     private static Transition resume(CoordinatorState state, Active saga, Command.Resume command) {
         Turn turn = saga.turn();
-        if (!turn.suspended()
+        if (turn.isRunning()
                 && command.turn() == turn.number()
                 && command.claim().equals(turn.claim())) {
             return state.unchanged(saga);
         }
         if (turn.suspended() && command.turn() == turn.number() + 1) {
-            Turn next = turn.next(command.claim(), state.now(), state.now().plus(command.timeout()));
-            return state.stored(saga.withEvent(next, TransactionEvent.Kind.RESUMED), List.of());
+            Long lastToken =
+                    state.nodes().canCancelTurns() ? state.locks().counters().lastToken() : null;
+            Turn next = turn.next(command.claim(), state.now(), state.now().plus(command.timeout()))
+                    .with(command.heartbeat(), lastToken);
+            return state.stored(
+                    TurnCancellation.withoutCancelledBranches(saga).withEvent(next, TransactionEvent.Kind.RESUMED),
+                    List.of());
         }
-        // No request may replace a dead one: it would see that one's steps, which a commit then cancels.
-        return turn.isExpired(state.now())
-                ? DecisionRules.storeDecision(
-                        state, saga.abort(AbortReason.REQUESTED, DIED, saga.branches(), state.now()))
-                : state.rejected(new Rejection.TurnConflict(saga.id(), turn));
+        if (!turn.isExpired(state.now())) {
+            return state.rejected(new Rejection.TurnConflict(saga.id(), turn));
+        }
+        // No request may replace a dead one before its steps are cancelled, because it could rely on them.
+        Transition ended = expire(state, saga);
+        return ended.state().find(saga.id()) instanceof Active open
+                ? new Transition(
+                        ended.state(),
+                        new Reply.Rejected(new Rejection.TurnConflict(saga.id(), open.turn())),
+                        ended.effects())
+                : ended;
     }
 }

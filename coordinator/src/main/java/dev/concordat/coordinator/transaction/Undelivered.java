@@ -7,6 +7,16 @@ import org.jspecify.annotations.Nullable;
 /** A decided transaction with a branch that has not acknowledged. */
 public sealed interface Undelivered extends Decided permits Committing, Aborting {
 
+    /** Returns the part of a transaction that has orders to deliver: all of it, the cancelled turn of a saga, or null. */
+    static @Nullable Undelivered partOf(@Nullable GlobalTransaction transaction) {
+        return switch (transaction) {
+            case null -> null;
+            case Active active -> active.cancellation();
+            case Undelivered undelivered -> undelivered;
+            case Finished finished -> null;
+        };
+    }
+
     /**
      * Returns a copy with the given branches, completed if none of them is open any more.
      *

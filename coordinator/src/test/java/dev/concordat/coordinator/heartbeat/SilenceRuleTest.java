@@ -26,6 +26,7 @@ class SilenceRuleTest {
 
     private final SilenceRule rule = new SilenceRule();
     private final List<Command.DecideAbort> aborts = new ArrayList<>();
+    private final List<Command.CancelTurn> cancels = new ArrayList<>();
     private CoordinatorState state = CoordinatorState.empty();
     private long term = 1;
     private long now;
@@ -52,13 +53,29 @@ class SilenceRuleTest {
             now += Duration.ofMillis(500).toNanos();
             rule.onRelay("n1", now);
             reports.run();
-            aborts.addAll(rule.check(term, List.of("n1"), state, now));
+            for (Command.OfTransaction due : rule.check(term, List.of("n1"), state, now)) {
+                if (due instanceof Command.DecideAbort abort) {
+                    aborts.add(abort);
+                } else {
+                    cancels.add((Command.CancelTurn) due);
+                    apply(due);
+                }
+            }
         }
     }
 
     private void begin(boolean saga) {
-        Command begin = new Command.Begin(ID, null, Duration.ofMinutes(5), "orders", saga, null);
-        state = Protocol.apply(state, begin, new LogTime(START)).state();
+        apply(new Command.Begin(ID, null, Duration.ofMinutes(5), "orders", saga, null));
+    }
+
+    private void apply(Command command) {
+        state = Protocol.apply(state, command, new LogTime(START)).state();
+    }
+
+    private void resume(int turn) {
+        apply(new Command.Suspend(ID, turn - 1, turn == 1 ? null : "a", List.of(), "orders"));
+        apply(new Command.Resume(
+                ID, turn, "a", Duration.ofMinutes(5), "orders", new HeartbeatTerms(Duration.ofSeconds(5), 1)));
     }
 
     @Test
@@ -126,12 +143,42 @@ class SilenceRuleTest {
     }
 
     @Test
-    void sagaIsNeverAborted() {
+    void turnThatHasDeclaredHeartbeatsIsCancelledByALeaderThatNeverReceivedOne() {
+        begin(true);
+        resume(1);
+        runFor(20_000, () -> beat(60));
+        rule.onNotLeader();
+        term++;
+        runFor(5_000, () -> {});
+        assertThat(cancels).isEmpty();
+
+        runFor(20_000, () -> {});
+
+        assertThat(cancels).map(Command.CancelTurn::turn).containsExactly(1);
+        assertThat(aborts).isEmpty();
+    }
+
+    @Test
+    void eachTurnHasItsOwnCount() {
+        begin(true);
+        for (int turn = 1; turn <= 3; turn++) {
+            resume(turn);
+            runFor(4_000, () -> {});
+        }
+        apply(new Command.Suspend(ID, 3, "a", List.of(), "orders"));
+        runFor(20_000, () -> {});
+
+        assertThat(cancels).isEmpty();
+    }
+
+    @Test
+    void turnWithoutDeclaredHeartbeatsIsNeverEnded() {
         begin(true);
         beat(5);
         runFor(20_000, this::hold);
 
         assertThat(aborts).isEmpty();
+        assertThat(cancels).isEmpty();
     }
 
     @Test

@@ -271,7 +271,7 @@ final class SilenceSimulation {
         }
     }
 
-    private void abort(Command.DecideAbort abort) {
+    private void abort(Command.OfTransaction abort) {
         apply(abort);
         Transaction transaction = transactions.stream()
                 .filter(each -> each.id().equals(abort.id()))

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class Samples {
 
     /** The number of command kinds that {@link #command} generates. A test compares it with the sealed interface. */
-    static final int KINDS = 26;
+    static final int KINDS = 27;
 
     private static final long NOW = System.currentTimeMillis();
 
@@ -117,6 +117,15 @@ public final class Samples {
                         branches(random, false),
                         new TreeMap<>(Map.of(branchId(random), random.nextLong())),
                         text(random));
+            case 26 ->
+                new Command.CancelTurn(
+                        id,
+                        random.nextInt(3),
+                        "claim",
+                        pick(random, AbortReason.values()),
+                        text(random),
+                        branches(random, true),
+                        owner(random));
             default -> throw new IllegalArgumentException("kinds are 0 to " + (KINDS - 1));
         };
     }

@@ -174,6 +174,8 @@ class FullNodeTest {
         assertRejected("POST /v1/transactions/{id}/abort", BRANCHES, begun);
         assertRejected("POST /v1/transactions/{id}/commit", BRANCHES, saga);
         assertRejected("POST /v1/sagas/{id}/suspend", "{\"turn\":0," + BRANCHES.substring(1), saga);
+        assertRejected(
+                "POST /v1/sagas/{id}/cancel-turn", "{\"turn\":1,\"claim\":\"c1\"," + BRANCHES.substring(1), saga);
         assertRejected("PUT /v1/participants/{name}/instances/{instance}", LEASE, "idle", "i1");
         Response inquiry = send(
                 "POST /v1/outcomes",

@@ -42,6 +42,10 @@ final class FuzzRequests {
             new Operation("GET", "/v1/sagas/{id}", null),
             new Operation(
                     "POST", "/v1/sagas/{id}/suspend", "{\"turn\":1,\"claim\":\"c\",\"branches\":[" + BRANCH + "]}"),
+            new Operation(
+                    "POST",
+                    "/v1/sagas/{id}/cancel-turn",
+                    "{\"turn\":1,\"claim\":\"c\",\"reason\":\"r\",\"branches\":[" + BRANCH + "]}"),
             new Operation("POST", "/v1/sagas/{id}/resume", "{\"turn\":1,\"claim\":\"c\",\"timeout\":\"PT30S\"}"),
             new Operation("GET", "/v1/transactions", null),
             new Operation("GET", "/v1/transactions/{id}", null),

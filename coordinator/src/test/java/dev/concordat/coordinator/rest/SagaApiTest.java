@@ -68,7 +68,7 @@ class SagaApiTest {
         assertThat(List.of(
                         node.put("/v1/sagas/" + ordinary, "{}"),
                         post(ordinary, "branches", STEP),
-                        post(saga, "branches", "{\"branch\":\"1\",\"participant\":\"shop\"}")))
+                        post(saga, "branches", "{\"branch\":\"t1.1\",\"participant\":\"shop\"}")))
                 .map(RunningNode.Response::slug)
                 .containsOnly("saga-conflict");
         assertThat(List.of(

@@ -33,6 +33,7 @@ class SecurityMatrixTest {
             Map.entry("beginSagaWithId", "c--"),
             Map.entry("suspendSaga", "c--"),
             Map.entry("resumeSaga", "c--"),
+            Map.entry("cancelTurn", "c--"),
             Map.entry("getSaga", "c-v"),
             Map.entry("listRunningSagas", "--v"),
             Map.entry("get", "c-v"),

@@ -76,6 +76,11 @@ final class SagaSimulation {
         RESUMED,
         RESUMED_BY_MARKER,
         RESUME_ABANDONED,
+        TURN_CANCELLED,
+        LEADER_KILLED_DURING_A_TURNS_CANCELS,
+        LATE_REQUEST_OF_A_CANCELLED_TURN,
+        COMMITTED_AFTER_A_CANCELLED_TURN,
+        LONG_SAGA_COMMITTED_A_PREPARED_BRANCH,
         RETRIED,
         RESOLVED
     }
@@ -111,8 +116,8 @@ final class SagaSimulation {
 
     /** Runs the seed, and throws an {@link AssertionError} if a property is violated. */
     void run() {
-        apply(new Command.AnnounceNode(new ClusterNode("n1", "http://n1", FeatureLevels.FLOOR, "test")));
-        apply(new Command.RaiseLevel(FeatureLevels.FLOOR, List.of("n1")));
+        apply(new Command.AnnounceNode(new ClusterNode("n1", "http://n1", FeatureLevels.supported(), "test")));
+        apply(new Command.RaiseLevel(FeatureLevels.supported(), List.of("n1")));
         apply(new Command.AdoptPolicy(new Policy(MAX_LIFETIME, MAX_LIFETIME)));
         electLeader();
         for (int i = 0; i < SAGAS; i++) {
@@ -190,6 +195,9 @@ final class SagaSimulation {
     private Reply apply(Command command) {
         Transition transition = core.apply(state, command, new LogTime(SimulationContext.START + events.now()));
         state = transition.state();
+        if (command instanceof Command.OfTransaction about) {
+            saga(about.id()).turns.verify(command, transition.reply());
+        }
         if (command instanceof Command.OfTransaction about
                 && state.table().find(about.id()) instanceof Decided decided) {
             saga(about.id()).onDecided(decided);
@@ -203,6 +211,9 @@ final class SagaSimulation {
     private void killLeader() {
         if (outstandingIn(state).stream().anyMatch(order -> order.step() && order.decision() == Decision.ABORT)) {
             reached.add(Goal.LEADER_KILLED_DURING_COMPENSATION);
+        }
+        if (state.table().unfinished().stream().anyMatch(id -> find(id) instanceof Active)) {
+            reached.add(Goal.LEADER_KILLED_DURING_A_TURNS_CANCELS);
         }
         hasLeader = false;
         listeners.forEach(AppliedListener::onNotLeader);

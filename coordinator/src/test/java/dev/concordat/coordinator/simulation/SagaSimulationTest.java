@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Checks the order of compensation (S29) and the turns (S30) under faults, and that the checks detect each broken rule. */
+/** Checks the order of compensation (S29) and the turns (S30, S32) under faults, and that the checks detect each broken rule. */
 class SagaSimulationTest {
 
     private static final int SEEDS = Integer.getInteger("concordat.sagas", 1_000) / SagaSimulation.SAGAS;

@@ -37,12 +37,14 @@ final class SimulatedSaga {
 
     private static final class Call {
         final BranchSpec spec;
+        final int turn;
         Row row = Row.ABSENT;
         boolean succeeded;
         boolean cancelFails;
 
-        Call(BranchSpec spec) {
+        Call(BranchSpec spec, int turn) {
             this.spec = spec;
+            this.turn = turn;
         }
     }
 
@@ -77,8 +79,17 @@ final class SimulatedSaga {
         });
     }
 
+    private boolean isUndone(Call call) {
+        return turns.isCancelled(call.turn);
+    }
+
     private void proceed() {
-        if (simulation.fault(15)) {
+        assertThat(calls)
+                .as("S32: the work of cancelled turns while a request runs")
+                .noneMatch(call -> isUndone(call) && call.row == Row.TRIED);
+        if (turns.current() > 0 && simulation.fault(5)) {
+            turns.cancel(votes());
+        } else if (simulation.fault(15)) {
             simulation.reached.add(Goal.INITIATOR_KILLED);
         } else if (simulation.fault(4)) {
             turns.suspend(votes());
@@ -96,7 +107,7 @@ final class SimulatedSaga {
 
     private List<BranchSpec> votes() {
         return calls.reversed().stream()
-                .filter(call -> call.succeeded)
+                .filter(call -> call.succeeded && !isUndone(call))
                 .map(call -> call.spec.withVote(Vote.PREPARED))
                 .toList();
     }
@@ -104,13 +115,16 @@ final class SimulatedSaga {
     /** The initiator tolerates a call that fails, whose try may still arrive later. */
     private void callService() {
         String service = SagaSimulation.SERVICES.get(simulation.random.nextInt(SagaSimulation.SERVICES.size()));
-        Call call = new Call(new BranchSpec(
-                new BranchId(service + calls.size()),
-                new ParticipantName(service),
-                "http://" + service,
-                null,
-                null,
-                isLong || !simulation.fault(4)));
+        int turn = turns.current();
+        Call call = new Call(
+                new BranchSpec(
+                        new BranchId((turn == 0 ? "" : "t" + turn + ".") + service + calls.size()),
+                        new ParticipantName(service),
+                        "http://" + service,
+                        null,
+                        null,
+                        !simulation.fault(isLong ? 10 : 4)),
+                turn);
         call.cancelFails = call.spec.step() && simulation.fault(8);
         calls.add(call);
         request(new Command.Enlist(id, call.spec, null), () -> {
@@ -128,13 +142,23 @@ final class SimulatedSaga {
         } else if (call.row == Row.ABSENT && simulation.isUp(call.spec.participant())) {
             assertThat(calls.subList(0, calls.indexOf(call)))
                     .as("S29: a try after the cancel of an earlier step")
-                    .noneMatch(earlier -> earlier.spec.step() && earlier.row == Row.CANCELLED);
+                    .noneMatch(earlier -> earlier.spec.step()
+                            && earlier.row == Row.CANCELLED
+                            && (!isUndone(earlier) || earlier.turn == call.turn));
             call.row = Row.TRIED;
         }
     }
 
     void onDecided(Decided current) {
         decided = current;
+        if (current.decision() == Decision.COMMIT && calls.stream().anyMatch(this::isUndone)) {
+            simulation.reached.add(Goal.COMMITTED_AFTER_A_CANCELLED_TURN);
+        }
+        if (current.decision() == Decision.COMMIT
+                && isLong
+                && calls.stream().anyMatch(call -> !call.spec.step() && !isUndone(call))) {
+            simulation.reached.add(Goal.LONG_SAGA_COMMITTED_A_PREPARED_BRANCH);
+        }
         if (current.decision() == Decision.COMMIT
                 && current.decidedAt().millis() - id.createdAtMillis() > SagaSimulation.MAX_LIFETIME.toMillis()) {
             simulation.reached.add(Goal.COMMITTED_AFTER_MAX_LIFETIME);
@@ -142,6 +166,9 @@ final class SimulatedSaga {
     }
 
     private Decision expected(Call call) {
+        if (isUndone(call)) {
+            return Decision.ABORT;
+        }
         assertThat(decided).as("R1: the decision").isNotNull();
         return call.succeeded ? Objects.requireNonNull(decided).decision() : Decision.ABORT;
     }
@@ -172,10 +199,13 @@ final class SimulatedSaga {
 
     private void checkTurn(Call step) {
         assertThat(calls)
-                .filteredOn(other -> other.row == Row.TRIED)
+                .filteredOn(other -> other.row == Row.TRIED && (!isUndone(step) || other.turn == step.turn))
                 .as("S29: open branches when %s is cancelled", step.spec.branch())
                 .noneMatch(other -> !other.spec.step()
                         || (calls.indexOf(other) > calls.indexOf(step) && expected(other) == Decision.ABORT));
+        if (isUndone(step)) {
+            return;
+        }
         Decided decision = Objects.requireNonNull(decided);
         if (decision.decision() == Decision.COMMIT) {
             simulation.reached.add(Goal.CANCELLED_IN_A_COMMIT);

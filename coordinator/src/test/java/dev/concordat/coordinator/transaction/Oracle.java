@@ -165,6 +165,8 @@ public final class Oracle {
                     case Rejection.NotASaga refusal -> throw new AssertionError("no client uses sagas: " + refusal);
                     case Rejection.OnlySteps refusal -> throw new AssertionError("no client uses sagas: " + refusal);
                     case Rejection.TurnConflict refusal -> throw new AssertionError("no client uses sagas: " + refusal);
+                    case Rejection.TurnCancelled refusal ->
+                        throw new AssertionError("no client uses sagas: " + refusal);
                     case Rejection.CallsMissing ignored -> checkNotReported(id);
                     case Rejection.CallsNotCounted ignored -> {}
                     case Rejection.CallsConflict ignored -> recordReported(id, Decision.COMMIT);

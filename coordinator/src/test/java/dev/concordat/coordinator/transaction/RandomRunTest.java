@@ -69,6 +69,8 @@ class RandomRunTest {
         all.remove(name(Rejection.NotASaga.class));
         all.remove(name(Rejection.OnlySteps.class));
         all.remove(name(Rejection.TurnConflict.class));
+        all.remove(name(Rejection.TurnCancelled.class));
+        all.remove(name(Command.CancelTurn.class));
         all.remove(name(Command.Suspend.class));
         all.remove(name(Command.Resume.class));
         // So do plain REST callers.

@@ -15,6 +15,8 @@ public enum SagaMutant implements StateMachineVariant {
     FORGETS_AN_ABORT_WITH_AN_OPEN_STEP("S29"),
     SUSPENDS_ANY_TURN("S30"),
     ACCEPTS_A_MARKER_WHILE_A_TURN_RUNS("S30"),
+    RESUMES_BEFORE_THE_CANCELS("S32"),
+    FORGETS_THE_CANCELLED_TURN("S32"),
     CONFIRMS_A_FAILED_STEP("S1"),
     NEVER_DELIVERS_TO_THE_NEXT_STEP("L2");
 
@@ -57,6 +59,18 @@ public enum SagaMutant implements StateMachineVariant {
                 && before instanceof Active saga
                 && saga.branches().find(enlist.branch().branch()) == null) {
             return state.withTable(state.table().put(saga.with(saga.turn().suspendedAt(state.now()))));
+        }
+        if (this == RESUMES_BEFORE_THE_CANCELS && before instanceof Active saga && saga.cancellation() != null) {
+            return state.withTable(state.table().put(saga.with(saga.turn().suspendedAt(state.now()))));
+        }
+        if (this == FORGETS_THE_CANCELLED_TURN
+                && before instanceof Active saga
+                && !saga.turn().isCancelled()
+                && saga.turn().lastCancelled() > 0) {
+            Turn turn = saga.turn();
+            return state.withTable(state.table()
+                    .put(saga.with(
+                            new Turn(turn.number(), turn.claim(), turn.suspended(), turn.since(), turn.expiresAt()))));
         }
         return this == FORGETS_AN_ABORT_WITH_AN_OPEN_STEP && before instanceof Aborting && state.isTooOld(before.id())
                 ? state.withTable(state.table().without(before.id()))

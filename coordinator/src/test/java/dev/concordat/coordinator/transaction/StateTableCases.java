@@ -12,6 +12,7 @@ import static dev.concordat.coordinator.transaction.TransactionFixtures.prepared
 import static dev.concordat.coordinator.transaction.TransactionFixtures.readOnly;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.unvoted;
 
+import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.LockName;
@@ -107,6 +108,9 @@ final class StateTableCases {
                 new Command.ReportCall(ID, new BranchId("c1"), BANK, List.of(), new TreeMap<>(), null));
         commands.put("Suspend: not a saga", new Command.Suspend(ID, 0, null, List.of(), null));
         commands.put("Resume: not a saga", new Command.Resume(ID, 1, "a", TransactionFixtures.TIMEOUT, null));
+        commands.put(
+                "CancelTurn: not a saga",
+                new Command.CancelTurn(ID, 1, "a", AbortReason.REQUESTED, null, List.of(), null));
         commands.put("Register", new Command.Register(BANK, "a", "http://localhost:1", Duration.ofSeconds(15)));
         commands.put("Deregister", new Command.Deregister(BANK, "a"));
         commands.put("ReportReach", new Command.ReportReach(BANK, "connection refused"));

@@ -40,6 +40,7 @@ public class GlobalTransactionAbortedException extends GlobalTransactionExceptio
                     "coordinator-unavailable",
                     "deadlock",
                     "lost-call",
+                    "turn-cancelled",
                     "participant-unreachable",
                     "prepare-timeout",
                     "in-doubt-inquiry" -> true;

@@ -24,6 +24,7 @@ public enum Problem {
     TRANSACTION_DECIDED("transaction-decided", 409, "The transaction is decided"),
     BRANCH_CONFLICT("branch-conflict", 409, "The branch conflicts with an enlisted branch"),
     SAGA_CONFLICT("saga-conflict", 409, "The request does not fit this kind of transaction"),
+    TURN_CANCELLED("turn-cancelled", 409, "The turn of the saga was cancelled"),
     MEMBERSHIP_CONFLICT("membership-conflict", 409, "The membership change is not possible now"),
     DATABASE_CONFLICT("database-conflict", 409, "Instances of one participant use different databases"),
     NOT_RESOLVABLE("not-resolvable", 409, "The branch cannot be resolved"),

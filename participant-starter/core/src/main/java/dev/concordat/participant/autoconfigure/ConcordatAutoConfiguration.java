@@ -129,7 +129,7 @@ class ConcordatAutoConfiguration {
         return TransactionFeatures.of(
                 snapshots,
                 Objects.requireNonNullElseGet(keys.getIfAvailable(), KeysWithoutDatabase::new),
-                new Sagas(clusters, identity.participant(), locks),
+                new Sagas(clusters, identity.participant(), locks, heartbeats.timeout()),
                 new LockFeature(locks),
                 listeners,
                 onePhase,

@@ -1,10 +1,12 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.adapter.security.SecurityContextUsers;
+import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.feature.idempotency.IdempotentTransactions;
 import dev.concordat.participant.internal.feature.idempotency.KeyDatabase;
 import dev.concordat.participant.internal.feature.idempotency.Users;
 import dev.concordat.participant.internal.feature.json.ExactJson;
+import dev.concordat.participant.internal.feature.saga.TurnClaims;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
 import dev.concordat.participant.internal.spring.properties.IdempotencyProperties;
 import dev.concordat.participant.internal.spring.properties.OnePhaseProperties;
@@ -47,12 +49,17 @@ class IdempotencyConfiguration {
 
     @Bean
     IdempotentTransactions concordatIdempotentTransactions(
-            BeanFactory beans, KeyDatabase database, IdempotencyProperties idempotency, OnePhaseProperties onePhase) {
+            BeanFactory beans,
+            KeyDatabase database,
+            IdempotencyProperties idempotency,
+            OnePhaseProperties onePhase,
+            Clusters clusters) {
         return new IdempotentTransactions(
                 database,
                 new ExactJson(SingletonSupplier.of(() -> Json.ofApplication(beans))::obtain),
                 SECURITY ? new SecurityContextUsers(beans) : Users.NONE,
                 idempotency.maxWait(),
-                onePhase.onePhaseCommit());
+                onePhase.onePhaseCommit(),
+                TurnClaims.idleSagas(clusters));
     }
 }

@@ -420,8 +420,8 @@ class SagaIT {
     }
 
     @Test
-    void longSagaRejectsAPlainWrite() {
-        assertThatThrownBy(() -> agency.beginLong(trip, "a " + AWAY + "write, b"))
+    void longSagaCannotBeSuspendedWithAPlainWrite() {
+        assertThatThrownBy(() -> agency.beginLong(trip, "a " + AWAY + "write, suspend"))
                 .hasMessageContainingAll("is not a step", "max-lifetime");
 
         assertCancelled("a");
@@ -473,7 +473,7 @@ class SagaIT {
     }
 
     @Test
-    void resumingAbortsASagaOnlyIfItsCurrentRequestHasTimedOut() {
+    void resumingCancelsARunningTurnOnlyIfItHasTimedOut() {
         String id = agency.beginLong(trip, "a, suspend");
         GlobalTransactionOptions brief = resume(id).withTimeout(Duration.ofMillis(1));
         global.execute(brief, saga -> agency.begin(trip, "suspend"));
@@ -482,16 +482,16 @@ class SagaIT {
                     .run();
             return agency.begin(trip, "suspend");
         });
-        Runnable retry = () -> assertThatThrownBy(() -> otherAgency.resume(trip, id, "c"))
-                .hasMessageContaining("has died or exceeded its timeout");
+        Runnable retry = () -> otherAgency.resume(trip, id, "c");
 
         assertThatThrownBy(() -> global.execute(brief, saga -> {
                     run("b");
                     GlobalTransactionContext.outside(retry).run();
-                    assertCancelled("b", "a");
                     return true;
                 }))
-                .isInstanceOf(GlobalTransactionAbortedException.class);
+                .hasMessageContaining("aborted (turn-cancelled)");
+        assertThat(journalWhen("committed"))
+                .containsExactlyInAnyOrder("try a", "try b", "cancel b after 0", "try c", "confirm a", "confirm c");
     }
 
     @Test

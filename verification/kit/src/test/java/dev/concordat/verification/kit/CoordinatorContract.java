@@ -7,6 +7,7 @@ import dev.concordat.protocol.AbortRequest;
 import dev.concordat.protocol.BeginRequest;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.BranchResult;
+import dev.concordat.protocol.CancelTurnRequest;
 import dev.concordat.protocol.CommitRequest;
 import dev.concordat.protocol.CommitsRequest;
 import dev.concordat.protocol.GroupedCommit;
@@ -22,6 +23,7 @@ import dev.concordat.protocol.SuspendRequest;
 import dev.concordat.protocol.TimedLockRequest;
 import dev.concordat.protocol.TransactionLocksRequest;
 import dev.concordat.protocol.internal.CallReport;
+import dev.concordat.protocol.internal.HeartbeatTerms;
 import dev.concordat.protocol.internal.TicketContext;
 import dev.concordat.protocol.internal.TicketRequest;
 import dev.concordat.protocol.internal.json.Json;
@@ -138,8 +140,9 @@ abstract class CoordinatorContract {
     }
 
     @Test
-    void longSagaRejectsPreparedBranchesAndCancelsStepsWithoutAVote() {
+    void suspendedLongSagaRejectsPreparedBranchesAndCancelsStepsWithoutAVote() {
         beginSaga(Duration.ofDays(30), "1");
+        suspend(0, null);
         assertThat(send("POST", path + "/branches", branch("2", "prepared")).problem())
                 .isEqualTo("409 saga-conflict");
 
@@ -237,6 +240,84 @@ abstract class CoordinatorContract {
         return List.of(cause.path("kind").asString(""), cause.path("text").asString(""));
     }
 
+    @Test
+    void cancelledTurnEndsLastFirstAndItsLateRequestsAreRejected() {
+        beginSaga(Duration.ofDays(30), "1");
+        suspend(0, null, branch("1", "prepared"));
+        resume(1, "a");
+        enlistSteps("t1.1", "t1.2");
+        send("PUT", path + "/locks", Map.of("names", List.of(id)));
+        assertThat(cancelTurn(1, "b").problem()).isEqualTo("409 saga-conflict");
+
+        var reply = async(() -> cancelTurn(1, "a", branch("t1.3", "prepared")));
+        execute("t1.3", "abort", "done");
+        execute("t1.2", "abort", "done");
+        assertThat(List.of(turnState(), outcome("t1.9", false, participant), outcome("1", false, participant)))
+                .containsExactly("cancelling", "abort", "pending");
+        assertThat(List.of(resume(2, "b"), send("GET", "/v1/locks/" + id, null).status()))
+                .containsExactly(409, 200);
+        execute("t1.1", "abort", "done");
+
+        assertThat(reply.join().text("status")).isEqualTo("active");
+        await().until(this::turnState, "suspended"::equals);
+        assertThat(states()).containsExactly("prepared", "aborted", "aborted", "aborted");
+        assertThat(send("GET", "/v1/locks/" + id, null).status()).isEqualTo(404);
+        assertThat(commit().problem()).isEqualTo("409 turn-cancelled");
+        assertThat(List.of(cancelTurn(1, "a").status(), resume(2, "b"))).containsOnly(200);
+        assertThat(states()).containsExactly("prepared");
+        assertThat(List.of(
+                        send("POST", path + "/branches", BranchRequest.step("t1.4", participant)),
+                        send("POST", "/v1/sagas/" + id + "/suspend", new SuspendRequest(1, "a", null)),
+                        send("POST", path + "/abort", new AbortRequest("no", List.of(branch("t1.1", "prepared")))),
+                        commit(branch("t1.0turn", "read-only"))))
+                .map(Reply::problem)
+                .containsOnly("409 turn-cancelled");
+        assertThat(turnState()).isEqualTo("running");
+    }
+
+    @Test
+    void turnIsCancelledOnceItsHeartbeatsEnd() {
+        beginSaga(Duration.ofDays(30));
+        suspend(0, null);
+        HeartbeatTerms terms = new HeartbeatTerms(HeartbeatTerms.MIN_TIMEOUT, 1);
+        send(
+                "POST",
+                "/v1/sagas/" + id + "/resume",
+                new ResumeRequest(1, "a", Duration.ofMinutes(5)),
+                Map.of(HeartbeatTerms.HEADER, terms.formatHeader()));
+
+        await().atMost(Duration.ofSeconds(30)).until(this::turnState, "suspended"::equals);
+
+        assertThat(List.of(suspend(1, "a"), resume(2, "b"))).containsExactly(409, 200);
+    }
+
+    @Test
+    void longSagaPreparesOnlyInTheTurnThatCommitsIt() {
+        beginSaga(Duration.ofDays(30));
+        suspend(0, null);
+        resume(1, "a");
+
+        assertThat(commit(branch("2", "prepared")).problem()).isEqualTo("409 saga-conflict");
+        assertThat(send("POST", path + "/branches", branch("t1.1", "prepared")).status())
+                .isEqualTo(201);
+        assertThat(suspend(1, "a")).isEqualTo(409);
+        var reply = commitAsync();
+        execute("t1.1", "commit", "done");
+
+        assertThat(reply.join().text("decision")).isEqualTo("commit");
+    }
+
+    private String turnState() {
+        return send("GET", "/v1/sagas/" + id, null).text("state");
+    }
+
+    private Reply cancelTurn(int turn, String claim, BranchRequest... branches) {
+        return send(
+                "POST",
+                "/v1/sagas/" + id + "/cancel-turn",
+                new CancelTurnRequest(turn, claim, "it failed", List.of(branches)));
+    }
+
     private int suspend(int turn, @Nullable String claim, BranchRequest... votes) {
         return send("POST", "/v1/sagas/" + id + "/suspend", new SuspendRequest(turn, claim, List.of(votes)))
                 .status();
@@ -251,6 +332,10 @@ abstract class CoordinatorContract {
         assertThat(send("PUT", "/v1/sagas/" + id, new BeginRequest(null, timeout))
                         .text("saga"))
                 .isEqualTo("true");
+        enlistSteps(steps);
+    }
+
+    private void enlistSteps(String... steps) {
         for (String step : steps) {
             assertThat(send("POST", path + "/branches", BranchRequest.step(step, participant))
                             .status())

@@ -6,6 +6,7 @@ import dev.concordat.protocol.Decision;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -67,12 +68,13 @@ final class Dispatcher {
     }
 
     /** Starts to deliver the decision to all branches whose turn it is, concurrently. */
-    void deliver(Transaction transaction, Decision decision) {
+    void deliver(Transaction transaction) {
         for (Branch branch : transaction.takeDue()) {
+            Decision decision = Objects.requireNonNullElse(transaction.decisionFor(branch), Decision.ABORT);
             threads.execute(() -> {
                 try {
                     deliver(transaction, branch, branch.order(decision));
-                    deliver(transaction, decision);
+                    deliver(transaction);
                 } catch (InterruptedException closing) {
                     Thread.currentThread().interrupt();
                 }

@@ -125,6 +125,12 @@ final class Locks {
         return locks.values().stream().anyMatch(lock -> id.value().equals(lock.transaction()));
     }
 
+    /** Removes the locks that have ended, and returns the highest token so far. */
+    synchronized long sweep() {
+        locks.values().removeIf(this::hasEnded);
+        return tokens;
+    }
+
     synchronized void releaseCompletionLock(TransactionId saga) {
         locks.values()
                 .removeIf(lock -> lock.name().startsWith(CompletionLock.PREFIX)
@@ -139,8 +145,10 @@ final class Locks {
         if (lock.transaction() == null) {
             return Instant.now().isAfter(Objects.requireNonNull(lock.expiresAt()));
         }
-        String status =
-                transactions.get(TransactionId.parse(lock.transaction())).view().status();
-        return status.equals("committed") || status.equals("aborted");
+        Transaction holder = transactions.get(TransactionId.parse(lock.transaction()));
+        String status = holder.view().status();
+        return status.equals("committed")
+                || status.equals("aborted")
+                || holder.isUndone(Objects.requireNonNull(lock.token()));
     }
 }

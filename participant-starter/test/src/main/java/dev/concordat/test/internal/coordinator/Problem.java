@@ -5,6 +5,7 @@ import dev.concordat.protocol.BranchView;
 import dev.concordat.protocol.ProblemType;
 import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.TurnPrefix;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -30,6 +31,10 @@ final class Problem extends RuntimeException {
 
     static Problem conflict(String slug, String detail) {
         return new Problem(409, slug, detail);
+    }
+
+    static Problem turnCancelled() {
+        return conflict(TurnPrefix.CANCELLED, "The request belongs to a turn of the saga that was cancelled.");
     }
 
     static TransactionView requireNotAborted(TransactionView view) {

@@ -15,6 +15,7 @@ import dev.concordat.protocol.internal.AbortPrefix;
 import dev.concordat.protocol.internal.CallCount;
 import dev.concordat.protocol.internal.Origin;
 import dev.concordat.protocol.internal.OutcomeMarker;
+import dev.concordat.protocol.internal.TurnPrefix;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,11 +47,12 @@ final class Transaction {
     private @Nullable Instant decidedAt;
     private @Nullable String cause;
     private @Nullable Calls calls;
+    private TurnProgress turn = TurnProgress.FIRST;
 
     enum Kind {
         ORDINARY,
         SAGA,
-        /** A saga that may outlast {@code max-lifetime}, and so cannot have prepared branches. */
+        /** A saga that may outlast {@code max-lifetime}, and so keeps no prepared branch beyond a turn. */
         LONG_SAGA
     }
 
@@ -93,16 +95,96 @@ final class Transaction {
         if (branch.isStep() && kind == Kind.ORDINARY) {
             throw Problem.conflict("saga-conflict", "Only a saga has steps.");
         }
-        if (kind == Kind.LONG_SAGA
-                && !branches.getOrDefault(branch.id(), branch).isStep()
-                && branch.vote() != Vote.READ_ONLY) {
-            throw Problem.conflict(
-                    "saga-conflict",
-                    "A saga whose timeout exceeds max-lifetime can have only steps. Use @TccBranch, or a timeout of at most an hour.");
-        }
+        requireCurrent(List.of(branch));
+        requireOnlySteps(List.of(branch), turn);
         boolean isNew = !branches.containsKey(branch.id());
         merge(List.of(branch));
         return isNew;
+    }
+
+    /** Rejects the prepared branches of a long saga, except those of the running turn. */
+    private void requireOnlySteps(List<Branch> added, TurnProgress progress) {
+        if (kind == Kind.LONG_SAGA
+                && added.stream()
+                        .anyMatch(branch -> branch.isOpen()
+                                && !branches.getOrDefault(branch.id(), branch).isStep()
+                                && !(progress.running() && progress.owns(branch.id())))) {
+            throw Problem.conflict(
+                    "saga-conflict",
+                    "A saga whose timeout exceeds max-lifetime can prepare only in the turn that commits it. Move the write"
+                            + " there, or use @TccBranch, or a timeout of at most an hour.");
+        }
+    }
+
+    /** Rejects the request of a cancelled turn, which lists one of that turn's branches. */
+    synchronized void requireCurrent(List<Branch> listed) {
+        if (kind == Kind.ORDINARY || decision == Decision.ABORT) {
+            return;
+        }
+        for (Branch branch : listed) {
+            boolean isKnown = branches.containsKey(branch.id());
+            if (decision == null
+                    ? turn.isStale(branch.id(), isKnown)
+                    : !isKnown && TurnPrefix.turnOf(new BranchId(branch.id())) > 0) {
+                throw Problem.turnCancelled();
+            }
+        }
+    }
+
+    synchronized void requireCommittable(List<Branch> listed) {
+        requireCurrent(listed);
+        if (decision == null) {
+            if (turn.isCancelled()) {
+                throw Problem.turnCancelled();
+            }
+            requireOnlySteps(listed, turn);
+        }
+    }
+
+    synchronized TurnProgress turn() {
+        return turn;
+    }
+
+    /** Starts the next turn, without the branches of a cancelled one. */
+    synchronized void resume(long tokenBefore) {
+        branches.keySet().removeIf(turn::cancels);
+        turn = new TurnProgress(turn.number() + 1, true, tokenBefore, turn.lastCancelled());
+    }
+
+    synchronized void suspend(List<Branch> votes) {
+        requireOnlySteps(Stream.concat(branches().stream(), votes.stream()).toList(), turn.suspended());
+        merge(votes);
+        turn = turn.suspended();
+    }
+
+    /** Marks the running turn as cancelled. Returns false instead if the saga has no earlier state to return to. */
+    synchronized boolean cancelTurn(List<Branch> listed) {
+        if (turn.number() == 0
+                || branches().stream()
+                        .anyMatch(branch -> !branch.isStep() && branch.vote() == null && !turn.owns(branch.id()))) {
+            return false;
+        }
+        merge(listed.stream().filter(branch -> turn.owns(branch.id())).toList());
+        turn = turn.cancelled();
+        return true;
+    }
+
+    synchronized boolean isCancellingTurn() {
+        return branches().stream().anyMatch(branch -> turn.cancels(branch.id()) && branch.isOpen());
+    }
+
+    /** Whether the lock with this token was acquired in a turn that has been undone. */
+    synchronized boolean isUndone(long token) {
+        return turn.isCancelled() && token > turn.tokenBefore() && !isCancellingTurn();
+    }
+
+    /** Returns the decision that applies to the branch: the transaction's, or abort in a cancelled turn. */
+    synchronized @Nullable Decision decisionFor(Branch branch) {
+        return decision == null && turn.cancels(branch.id()) ? Decision.ABORT : decision;
+    }
+
+    private List<Branch> decidedBranches() {
+        return branches().stream().filter(branch -> decisionFor(branch) != null).toList();
     }
 
     /** Adds the branches of a commit or an abort. After the decision it only checks them against a commit. */
@@ -219,7 +301,7 @@ final class Transaction {
 
     /** Returns the branches whose turn has come since the last call. */
     synchronized List<Branch> takeDue() {
-        List<Branch> due = branches().stream()
+        List<Branch> due = decidedBranches().stream()
                 .filter(branch -> waitsFor(branch) == null && !dispatched.contains(branch))
                 .toList();
         dispatched.addAll(due);
@@ -238,7 +320,7 @@ final class Transaction {
 
     /** Whether a branch whose turn it is has not had an attempt yet. */
     synchronized boolean awaitsFirstAttempt() {
-        return branches().stream().anyMatch(branch -> waitsFor(branch) == null && branch.awaitsFirstAttempt());
+        return decidedBranches().stream().anyMatch(branch -> waitsFor(branch) == null && branch.awaitsFirstAttempt());
     }
 
     /** Synchronized with the queries that compare several branches. */
@@ -251,7 +333,7 @@ final class Transaction {
         if (!isCancelledStep(step) || !step.isOpen()) {
             return null;
         }
-        List<Branch> all = branches();
+        List<Branch> all = decidedBranches();
         return Stream.concat(
                         all.stream().skip(all.indexOf(step) + 1L).filter(this::isCancelledStep),
                         all.stream().filter(branch -> !branch.isStep()))
@@ -262,15 +344,16 @@ final class Transaction {
     }
 
     private boolean isCancelledStep(Branch branch) {
-        return decision != null && branch.isStep() && branch.order(decision) == Decision.ABORT;
+        Decision decided = decisionFor(branch);
+        return decided != null && branch.isStep() && branch.order(decided) == Decision.ABORT;
     }
 
     /** Returns the outcome of a branch. A branch that a commit omits, or lists as read-only, has no work to commit. */
     synchronized Outcome outcome(String branch, @Nullable String participant) {
-        if (decision == null) {
+        Branch listed = branches.get(branch);
+        if (decision == null && !turn.isStale(branch, listed != null)) {
             return Outcome.PENDING;
         }
-        Branch listed = branches.get(branch);
         if (listed != null
                 && isCancelledStep(listed)
                 && listed.isOpen()
@@ -320,7 +403,7 @@ final class Transaction {
                 decidedAt,
                 null,
                 branches.values().stream()
-                        .map(branch -> branch.view(decision, waitsFor(branch)))
+                        .map(branch -> branch.view(decisionFor(branch), waitsFor(branch)))
                         .toList(),
                 timeline(),
                 null,

@@ -121,6 +121,7 @@ public final class Transactions {
         List<Branch> branches = branches(request.branches());
         Transaction transaction = request.branches() == null || calls != null ? get(id) : getOrCreate(id);
         Optional<String> miscount = transaction.findMiscount(calls);
+        transaction.requireCommittable(branches);
         transaction.merge(branches);
         miscount.ifPresent(cause -> refuse(transaction, cause));
         if (transaction.decision() == null) {
@@ -170,6 +171,7 @@ public final class Transactions {
     TransactionView abort(TransactionId id, @Nullable List<BranchRequest> listed, @Nullable String text) {
         List<Branch> branches = branches(listed);
         Transaction transaction = getOrCreate(id);
+        transaction.requireCurrent(branches);
         if (transaction.decision() == null) {
             transaction.merge(branches);
             decide(transaction, () -> {
@@ -178,6 +180,20 @@ public final class Transactions {
             });
         }
         return awaitPhaseTwo(transaction, ABORT_WAIT);
+    }
+
+    /** Cancels the running turn of a saga, or aborts a saga that cannot be suspended again. */
+    void cancelTurn(Transaction saga, AbortReason reason, List<Branch> listed) {
+        if (saga.cancelTurn(listed)) {
+            dispatcher.deliver(saga);
+        } else {
+            saga.merge(listed);
+            decide(saga, reason);
+        }
+    }
+
+    TransactionView awaitCancels(Transaction saga) {
+        return awaitPhaseTwo(saga, ABORT_WAIT);
     }
 
     /** Aborts a transaction as its deadline would. */
@@ -195,7 +211,7 @@ public final class Transactions {
         if (!transaction.clearHazards()) {
             throw new IllegalStateException("Cannot retry " + id + ", because none of its branches is a hazard");
         }
-        dispatcher.deliver(transaction, Objects.requireNonNull(transaction.decision()));
+        dispatcher.deliver(transaction);
     }
 
     /** Returns the outcome of a branch. An expired inquiry aborts an undecided transaction. */
@@ -239,7 +255,7 @@ public final class Transactions {
             if (transaction.decide(findAbort)) {
                 logIfExpired(transaction.view());
                 dispatcher.abortUncounted(transaction);
-                dispatcher.deliver(transaction, Objects.requireNonNull(transaction.decision()));
+                dispatcher.deliver(transaction);
             }
         } finally {
             gate.unlock();

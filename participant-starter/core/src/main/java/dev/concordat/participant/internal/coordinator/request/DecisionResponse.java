@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.ProblemType;
 import dev.concordat.protocol.internal.AbortPrefix;
+import dev.concordat.protocol.internal.TurnPrefix;
 
 /**
  * A coordinator's response to a commit or abort request, as defined in contract.md 2.
@@ -37,6 +38,9 @@ public record DecisionResponse(int status, String type, String transactionStatus
                     .map(mismatch -> new CommitReply.Aborted(AbortPrefix.LOST_CALL.code(), mismatch))
                     .orElseGet(() -> new CommitReply.Aborted(
                             reason.isEmpty() ? "unknown" : reason, detail.isEmpty() ? null : detail));
+        }
+        if (status == CONFLICT && slug.equals(TurnPrefix.CANCELLED)) {
+            return new CommitReply.Aborted(slug, detail);
         }
         if (status == CONFLICT && slug.equals("transaction-committed")) {
             return new CommitReply.Committed(false);

@@ -4,6 +4,7 @@ import dev.concordat.participant.GlobalTransaction;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionCallback;
 import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.IdempotencyKeyInUseException;
 import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -33,6 +34,7 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
     private final boolean onePhase;
     private @Nullable String onePhaseResult;
     private boolean failedWithoutWork;
+    private boolean hasStarted;
 
     /** Replaced by the scope of the saga if the call resumes one. */
     private BranchScope scope;
@@ -82,6 +84,10 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
             throws E {
         GlobalTransactionOptions options = rules.options();
         scope = BranchScope.current().orElseThrow();
+        if (options.resume() != null) {
+            claimForTurn();
+        }
+        hasStarted = true;
         scope.branches().local().countQueries();
         boolean hadErrorStatus = Failures.hasErrorStatus(options.idempotencyArguments());
         T result;
@@ -108,6 +114,21 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
             store(() -> results.write(scope.transaction(), result, call.request()), onePhase);
         }
         return result;
+    }
+
+    /** A failure leaves the saga suspended. */
+    private void claimForTurn() {
+        SagaContext saga = SagaContext.of(scope).orElseThrow();
+        saga.setBeforeBody(true);
+        if (!table.takeOver(call, rowId, claimant)) {
+            throw new IdempotencyKeyInUseException(scope.transaction(), call.operation());
+        }
+        saga.setBeforeBody(false);
+    }
+
+    /** Whether the call has had the key, and its saga's turn if it resumes one. */
+    boolean hasStarted() {
+        return hasStarted;
     }
 
     private boolean mayCommit() {

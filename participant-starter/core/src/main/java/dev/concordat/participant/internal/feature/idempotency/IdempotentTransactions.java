@@ -3,15 +3,21 @@ package dev.concordat.participant.internal.feature.idempotency;
 import dev.concordat.participant.GlobalTransactionCallback;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.IdempotencyKeyInUseException;
+import dev.concordat.participant.SagaNotSuspendedException;
 import dev.concordat.participant.internal.feature.json.ExactJson;
 import dev.concordat.participant.internal.spring.annotation.TypedCallback;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.demarcation.CallPlan;
 import dev.concordat.participant.internal.transaction.demarcation.TransactionFeature;
+import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.Sleep;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.CannotAcquireLockException;
 
@@ -26,7 +32,11 @@ public final class IdempotentTransactions implements TransactionFeature {
     private static final Duration MAX_SAGA_CLAIM = Duration.ofHours(1);
     private static final Duration DEFAULT_SAGA_WAIT = Duration.ofSeconds(30);
 
+    /** A younger claim probably belongs to a call that is about to resume its saga. */
+    private static final Duration MIN_ORPHAN_AGE = Duration.ofSeconds(3);
+
     private final KeyDatabase database;
+    private final Predicate<TransactionId> idleSagas;
     private final ExactJson json;
     private final Entities entities;
     private final Origins origins;
@@ -34,15 +44,21 @@ public final class IdempotentTransactions implements TransactionFeature {
     private final @Nullable Duration maxWait;
     private final boolean onePhase;
 
-    /** With {@code onePhase}, a key that is its transaction's only work commits without the coordinators. */
+    /** With {@code onePhase}, a key that is its transaction's only work commits without the coordinators. {@code idleSagas} tests that no request runs in a saga. */
     public IdempotentTransactions(
-            KeyDatabase database, ExactJson json, Users users, @Nullable Duration maxWait, boolean onePhase) {
+            KeyDatabase database,
+            ExactJson json,
+            Users users,
+            @Nullable Duration maxWait,
+            boolean onePhase,
+            Predicate<TransactionId> idleSagas) {
         if (maxWait != null && maxWait.isNegative()) {
             throw new InvalidSettingException(
                     "concordat.idempotency.max-wait is negative.",
                     "Set it to a duration such as 2s, or to 0s not to wait for a running call.");
         }
         this.database = database;
+        this.idleSagas = idleSagas;
         this.json = json;
         this.entities = new Entities(database.beans());
         this.origins = new Origins(database.beans());
@@ -76,6 +92,7 @@ public final class IdempotentTransactions implements TransactionFeature {
         boolean saga = options.saga();
         Duration waitLimit = saga && maxWait == null ? DEFAULT_SAGA_WAIT : maxWait;
         long start = System.nanoTime();
+        Set<TransactionId> triedClaims = new HashSet<>();
         for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, MAX_PAUSE_MILLIS)) {
             // Each poll begins a new transaction, so that waiting does not shorten the work's timeout.
             BranchScope scope = next.scope();
@@ -83,11 +100,19 @@ public final class IdempotentTransactions implements TransactionFeature {
             KeyTable.Row row = table.claim(call, scope.transaction(), timeout)
                     .or(() -> table.claim(call, scope.transaction(), claimTimeout(scope, saga)))
                     .orElse(null);
-            if (row != null && row.transaction().equals(scope.transaction())) {
-                return new Attempt<T, E>(table, call, row.id(), scope, results, onePhase).run(callback, next);
-            }
+            boolean isOwn = row != null && row.transaction().equals(scope.transaction());
             if (row != null && row.result() != null) {
                 return Attempt.replay(call, row, results);
+            }
+            if (row != null && (isOwn || (isOrphaned(row, call, options) && triedClaims.add(row.transaction())))) {
+                Attempt<T, E> attempt = new Attempt<>(table, call, row.id(), scope, results, onePhase);
+                try {
+                    return attempt.run(callback, next);
+                } catch (IdempotencyKeyInUseException | SagaNotSuspendedException e) {
+                    if (attempt.hasStarted() || (isOwn && e instanceof SagaNotSuspendedException)) {
+                        throw e;
+                    }
+                }
             }
             Duration waited = Duration.ofNanos(System.nanoTime() - start);
             if (waited.compareTo(timeout) >= 0
@@ -104,6 +129,15 @@ public final class IdempotentTransactions implements TransactionFeature {
                 throw new IdempotencyKeyInUseException(row.transaction(), call.operation());
             }
         }
+    }
+
+    /** Whether the claim seems to be that of a request that has died in its turn of a saga. It would block the key for that turn's timeout. */
+    private boolean isOrphaned(KeyTable.Row claim, KeyedCall call, GlobalTransactionOptions options) {
+        TransactionId saga = options.resume();
+        return saga != null
+                && claim.argumentsHash().equals(call.argumentsHash())
+                && claim.transaction().createdAt().plus(MIN_ORPHAN_AGE).isBefore(Instant.now())
+                && idleSagas.test(saga);
     }
 
     private @Nullable KeyOwner owner(GlobalTransactionOptions options) {

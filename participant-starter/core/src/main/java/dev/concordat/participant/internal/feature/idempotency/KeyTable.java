@@ -106,6 +106,20 @@ final class KeyTable {
                 || (failure != null && failure.getCause() instanceof SQLException sql && dialect.isLockTimeout(sql));
     }
 
+    /**
+     * Moves a claim without a result to the call that has just resumed a saga, and returns false if there is none. Only that call can run in
+     * the saga, so the claim's owner has died or has not resumed it yet.
+     */
+    boolean takeOver(KeyedCall call, String id, TransactionId transaction) {
+        return transactions.independentlyFromReserve(jdbc -> jdbc.update(
+                        "update " + table + " set transaction_id = ?, created_at = default"
+                                + " where id = ? and arguments_hash = ? and result is null",
+                        transaction.value(),
+                        id,
+                        call.argumentsHash())
+                == 1);
+    }
+
     /** Stores the result as a branch of the thread's transaction. Returns false if that has lost its claim. */
     boolean storeInBranch(String id, TransactionId transaction, String result) {
         return transactions.inBranch(jdbc -> store(jdbc, id, transaction, result));

@@ -24,6 +24,9 @@ final class TransactionWatch {
     /** Has the form of an outcome marker, so that the coordinators do not report it as work that the commit omitted. */
     private static final String PROBE = "1.00";
 
+    /** Belongs to no turn of a saga. */
+    private static final String SAGA_PROBE = "t999999999." + PROBE;
+
     private static final Pattern TIMEOUT_LIMIT = Pattern.compile("timeout .* at most (PT[0-9.HM]*[HMS])");
 
     private final BranchScope scope;
@@ -91,7 +94,8 @@ final class TransactionWatch {
 
     /** Whether the transaction is known to be decided. */
     private boolean isDecided() {
-        Inquiry inquiry = new Inquiry(scope.transaction().value(), PROBE, null, participant.value());
+        String probe = SagaContext.of(scope).isPresent() ? SAGA_PROBE : PROBE;
+        Inquiry inquiry = new Inquiry(scope.transaction().value(), probe, null, participant.value());
         return cluster.outcomes(List.of(inquiry), TIMEOUT).stream()
                 .flatMap(response -> response.outcomes().stream())
                 .anyMatch(found -> Outcome.fromWire(found.outcome()) != Outcome.PENDING);
@@ -104,7 +108,7 @@ final class TransactionWatch {
                 .orElseGet(this::isDecided);
     }
 
-    /** Whether the transaction may commit a prepared branch. A long saga cannot, so it returns abort for any unlisted branch. */
+    /** Whether the transaction may commit a prepared branch without this process. A long saga cannot, so it returns abort for the probe. */
     boolean mayCommitPrepared() {
         return SagaContext.of(scope).isEmpty() || !isOpen() || !isDecided();
     }

@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Gives new transactions their heartbeat terms, and explains an abort for silence to their callers. Sagas have none. */
+/** Gives new transactions their heartbeat terms, and explains an abort for silence to their callers. The turn of a saga brings its own. */
 public final class Heartbeats implements TransactionFeature {
 
     private final @Nullable Duration timeout;
@@ -32,9 +32,14 @@ public final class Heartbeats implements TransactionFeature {
         this.sender = sender;
     }
 
+    /** Returns the silence after which the coordinators may end a transaction or a turn; null if heartbeats are off. */
+    public @Nullable Duration timeout() {
+        return timeout;
+    }
+
     @Override
     public boolean appliesTo(GlobalTransactionOptions options, CallPlan plan) {
-        return timeout != null && !options.saga() && options.resume() == null;
+        return timeout != null;
     }
 
     @Override
@@ -44,9 +49,13 @@ public final class Heartbeats implements TransactionFeature {
         sender.start();
         BranchScope scope = next.scope();
         HeartbeatClient client = clusters.get(scope.cluster()).client().heartbeats();
-        ScopeHeartbeat heartbeat =
-                new ScopeHeartbeat(new HeartbeatTerms(Objects.requireNonNull(timeout), client.nodeCount()));
-        scope.extend(heartbeat);
+        if (!options.saga()) {
+            scope.extend(new ScopeHeartbeat(new HeartbeatTerms(Objects.requireNonNull(timeout), client.nodeCount())));
+        }
+        ScopeHeartbeat heartbeat = ScopeHeartbeat.of(scope).orElse(null);
+        if (heartbeat == null) {
+            return next.proceed(scope, work);
+        }
         sender.add(scope);
         try {
             return next.proceed(scope, transaction -> {

@@ -8,17 +8,21 @@ import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.AbortRequest;
 import dev.concordat.protocol.BeginRequest;
 import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.CancelTurnRequest;
 import dev.concordat.protocol.CommitRequest;
 import dev.concordat.protocol.ProblemType;
 import dev.concordat.protocol.ResumeRequest;
 import dev.concordat.protocol.SuspendRequest;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.HeartbeatTerms;
 import dev.concordat.protocol.internal.Origin;
 import dev.concordat.protocol.internal.OriginHeader;
 import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.protocol.internal.json.JsonException;
 import dev.concordat.protocol.internal.json.JsonValue;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the requests that begin, extend, suspend, resume, abort and read a saga. Each of them may be repeated. Thread-safe. */
@@ -60,7 +64,11 @@ public final class SagaClient {
         }
 
         boolean isCommitted() {
-            return ProblemType.slugOf(body.path("type").asString("")).equals("transaction-committed");
+            return isProblem("transaction-committed");
+        }
+
+        boolean isProblem(String slug) {
+            return ProblemType.slugOf(body.path("type").asString("")).equals(slug);
         }
 
         boolean isNotFound() {
@@ -76,9 +84,19 @@ public final class SagaClient {
         }
     }
 
-    Reply begin(TransactionId saga, @Nullable String name, @Nullable Origin origin, Duration timeout) {
-        return reply(transport.send(
-                "PUT", SAGAS + saga, json.write(new BeginRequest(name, timeout)), OriginHeader.of(origin), BUDGET));
+    Reply begin(
+            TransactionId saga,
+            @Nullable String name,
+            @Nullable Origin origin,
+            Duration timeout,
+            @Nullable HeartbeatTerms heartbeat) {
+        Map<String, String> headers = new HashMap<>(OriginHeader.of(origin));
+        headers.putAll(headerOf(heartbeat));
+        return reply(transport.send("PUT", SAGAS + saga, json.write(new BeginRequest(name, timeout)), headers, BUDGET));
+    }
+
+    private static Map<String, String> headerOf(@Nullable HeartbeatTerms heartbeat) {
+        return heartbeat == null ? Map.of() : Map.of(HeartbeatTerms.HEADER, heartbeat.formatHeader());
     }
 
     Reply enlist(TransactionId saga, BranchRequest branch) {
@@ -97,8 +115,13 @@ public final class SagaClient {
         return send("POST", SAGAS + saga + "/suspend", json.write(request));
     }
 
-    Reply resume(TransactionId saga, ResumeRequest request) {
-        return send("POST", SAGAS + saga + "/resume", json.write(request));
+    Reply resume(TransactionId saga, ResumeRequest request, @Nullable HeartbeatTerms heartbeat) {
+        return reply(
+                transport.send("POST", SAGAS + saga + "/resume", json.write(request), headerOf(heartbeat), BUDGET));
+    }
+
+    Reply cancelTurn(TransactionId saga, CancelTurnRequest request) {
+        return send("POST", SAGAS + saga + "/cancel-turn", json.write(request));
     }
 
     /** Commits a saga whose votes are all stored, without waiting for its branches. */

@@ -97,7 +97,8 @@ public final class SagaLocks implements TransactionLocks {
                 holder,
                 HolderLinks.NAME_PREFIX + scope.cluster().id(),
                 scope.begunBy().toWire(),
-                timeout));
+                timeout,
+                null));
         require(home.enlist(holder, link(scope.transaction())));
         // Only keeps it from counting as abandoned, so a failure does not matter.
         home.suspend(holder, new SuspendRequest(0, null, null));

@@ -3,16 +3,20 @@ package dev.concordat.participant.internal.feature.saga;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionCallback;
 import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.TurnFailure;
+import dev.concordat.participant.internal.coordinator.cluster.Cluster;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.SagaContext;
+import dev.concordat.participant.internal.transaction.context.ScopeHeartbeat;
 import dev.concordat.participant.internal.transaction.context.TransactionLocks;
 import dev.concordat.participant.internal.transaction.demarcation.CallPlan;
 import dev.concordat.participant.internal.transaction.demarcation.TransactionFeature;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.HeartbeatTerms;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +29,15 @@ public final class Sagas implements TransactionFeature {
     private final Clusters clusters;
     private final ParticipantName participant;
     private final TransactionLocks locks;
+    private final @Nullable Duration heartbeatTimeout;
 
-    public Sagas(Clusters clusters, ParticipantName participant, TransactionLocks locks) {
+    /** {@code heartbeatTimeout} is null if heartbeats are off. */
+    public Sagas(
+            Clusters clusters,
+            ParticipantName participant,
+            TransactionLocks locks,
+            @Nullable Duration heartbeatTimeout) {
+        this.heartbeatTimeout = heartbeatTimeout;
         this.clusters = clusters;
         this.participant = participant;
         this.locks = locks;
@@ -93,12 +104,14 @@ public final class Sagas implements TransactionFeature {
     private BranchScope beginAtCoordinators(BranchScope scope, GlobalTransactionOptions options, Next next) {
         next.configure(scope);
         Duration timeout = Duration.ofMillis(Math.max(1, scope.timeLeft().toMillis()));
+        HeartbeatTerms heartbeat = termsIn(clusters.get(scope.cluster()));
         SagaClient.Reply reply = coordinators(scope)
                 .begin(
                         scope.transaction(),
                         wireName(options.name()),
                         scope.begunBy().toWire(),
-                        timeout);
+                        timeout,
+                        heartbeat);
         if (reply.isLost()) {
             clusters.get(scope.cluster()).recordFailure();
         }
@@ -110,7 +123,14 @@ public final class Sagas implements TransactionFeature {
                             + " (a saga needs a timeout within the coordinators' concordat.max-saga-lifetime)",
                     null);
         }
-        return initiate(scope, null);
+        return initiate(scope, null, heartbeat, TurnFailure.ABORT_SAGA);
+    }
+
+    private @Nullable HeartbeatTerms termsIn(Cluster cluster) {
+        return heartbeatTimeout == null
+                ? null
+                : new HeartbeatTerms(
+                        heartbeatTimeout, cluster.client().heartbeats().nodeCount());
     }
 
     private static @Nullable String wireName(@Nullable String name) {
@@ -121,7 +141,8 @@ public final class Sagas implements TransactionFeature {
 
     /** Returns the scope of a suspended saga, which no other request can resume until it is suspended again. */
     private BranchScope resume(TransactionId id, BranchScope request, GlobalTransactionOptions options) {
-        Suspensions.Claim claim = new Suspensions(clusters).claim(id, request.timeLeft());
+        Suspensions.Claim claim =
+                new TurnClaims(clusters, this::termsIn).claim(id, request.timeLeft(), options.onFailure());
         BranchScope scope = new BranchScope(
                 id,
                 BranchRegistry.ofResumedSaga(
@@ -130,15 +151,22 @@ public final class Sagas implements TransactionFeature {
                 System::nanoTime,
                 request.rules(),
                 claim.cluster());
-        return initiate(scope, claim);
+        return initiate(scope, claim, claim.heartbeat(), options.onFailure());
     }
 
-    private BranchScope initiate(BranchScope scope, Suspensions.@Nullable Claim claim) {
+    private BranchScope initiate(
+            BranchScope scope,
+            Suspensions.@Nullable Claim claim,
+            @Nullable HeartbeatTerms heartbeat,
+            TurnFailure onFailure) {
+        if (heartbeat != null) {
+            scope.extend(ScopeHeartbeat.ofTurn(heartbeat));
+        }
         scope.branches().requireDecision();
         EnlistingSaga saga = new EnlistingSaga(scope, coordinators(scope), participant, claim);
         scope.extend(saga);
         scope.extend(new SagaCalls(scope));
-        scope.extend(new SagaCompletion(scope, saga, new Suspensions(clusters), claim));
+        scope.extend(new SagaCompletion(scope, saga, new Suspensions(clusters), claim, onFailure));
         return scope;
     }
 

@@ -8,11 +8,23 @@ import java.util.concurrent.CompletableFuture;
 public final class ScopeHeartbeat implements ScopeExtension {
 
     private final HeartbeatTerms terms;
+    private final boolean isLogged;
     private volatile boolean announced;
     private volatile CompletableFuture<Boolean> abortConfirmed = CompletableFuture.completedFuture(true);
 
     public ScopeHeartbeat(HeartbeatTerms terms) {
+        this(terms, false);
+    }
+
+    private ScopeHeartbeat(HeartbeatTerms terms, boolean isLogged) {
         this.terms = terms;
+        this.isLogged = isLogged;
+        this.announced = isLogged;
+    }
+
+    /** Returns the heartbeat of a saga's turn. The coordinators have its terms from the start, so its calls do not carry them. */
+    public static ScopeHeartbeat ofTurn(HeartbeatTerms terms) {
+        return new ScopeHeartbeat(terms, true);
     }
 
     public static Optional<ScopeHeartbeat> of(BranchScope scope) {
@@ -24,7 +36,7 @@ public final class ScopeHeartbeat implements ScopeExtension {
      * this process is frozen, so it must not commit without them.
      */
     public static Optional<HeartbeatTerms> announce(BranchScope scope) {
-        return of(scope).map(heartbeat -> {
+        return of(scope).filter(heartbeat -> !heartbeat.isLogged).map(heartbeat -> {
             scope.branches().requireTwoPhaseCommit();
             heartbeat.announced = true;
             return heartbeat.terms;

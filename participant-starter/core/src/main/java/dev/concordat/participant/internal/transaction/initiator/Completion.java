@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.transaction.initiator;
 import dev.concordat.participant.internal.transaction.branch.CompletionIntent;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopeExtension;
+import dev.concordat.protocol.BranchRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +36,21 @@ public interface Completion extends ScopeExtension {
     /** Runs after the scope was unbound. It may throw another exception instead. */
     default OnFailure onFailure(Throwable thrown) {
         return OnFailure.BY_ROLLBACK_RULES;
+    }
+
+    /** Undoes this scope's work without aborting the transaction, and returns the final step. Empty if it must abort. */
+    default Optional<CompletionPlan.Step> undoAlone(CompletionIntent.Abort abort, String reason) {
+        return Optional.empty();
+    }
+
+    /** Whether the coordinators undo this scope's work alone after an unconfirmed commit, so that no abort may follow it. */
+    default boolean isUndoneAlone() {
+        return false;
+    }
+
+    /** Returns the branches to list in an abort. */
+    default List<BranchRequest> listForAbort(List<BranchRequest> branches) {
+        return branches;
     }
 
     /** Returns the completions of a scope, in the order of their features. */

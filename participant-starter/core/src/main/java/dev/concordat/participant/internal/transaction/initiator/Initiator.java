@@ -265,7 +265,8 @@ public final class Initiator {
             if (!AbortRetries.isDecision(reply) && !tooLarge) {
                 clusters.get(scope.cluster()).recordFailure();
             }
-            if (reply instanceof CommitReply.Unknown) {
+            if (reply instanceof CommitReply.Unknown
+                    && Completion.of(scope).stream().noneMatch(Completion::isUndoneAlone)) {
                 aborts.add(scope, "outcome-unknown: the initiator received no response to its commit", branches, reply);
             }
         }
@@ -332,18 +333,21 @@ public final class Initiator {
     private CompletionPlan.Step abort(BranchScope scope, CompletionPlan.Step.Abort step, @Nullable Throwable thrown) {
         CompletionIntent.Abort abort = step.abort();
         String reason = recordedReason(scope, abort.cause(), thrown);
+        List<BranchRequest> branches = abort.branches();
+        for (Completion completion : Completion.of(scope)) {
+            Optional<CompletionPlan.Step> undone = completion.undoAlone(abort, reason);
+            if (undone.isPresent()) {
+                return undone.get();
+            }
+            branches = completion.listForAbort(branches);
+        }
         CommitReply reply = NO_REPLY;
         try {
             reply = coordinators(scope)
-                    .abort(
-                            scope.transaction(),
-                            scope.begunBy().toWire(),
-                            reason,
-                            abort.branches(),
-                            settings.abortBudget());
+                    .abort(scope.transaction(), scope.begunBy().toWire(), reason, branches, settings.abortBudget());
         } finally {
             if (!AbortRetries.isDecision(reply)) {
-                aborts.add(scope, reason, abort.branches(), reply);
+                aborts.add(scope, reason, branches, reply);
             }
         }
         return CompletionPlan.afterAbort(abort, reply);

@@ -72,7 +72,7 @@ class OptionCombinationsTest {
             List.of(),
             new SnapshotReader(clusters, MINUTE, () -> null),
             keys,
-            new Sagas(clusters, SHOP, locks),
+            new Sagas(clusters, SHOP, locks, null),
             new LockFeature(locks),
             new OnePhaseCommits(new OnePhaseCommit.Timeouts(MINUTE, null), (branch, committed) -> {}));
 

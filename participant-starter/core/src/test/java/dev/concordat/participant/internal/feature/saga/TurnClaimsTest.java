@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.concordat.participant.SagaNotSuspendedException;
+import dev.concordat.participant.TurnFailure;
 import dev.concordat.participant.internal.coordinator.client.TestClients;
 import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ResumeRequest;
@@ -25,13 +26,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
 /** Tests resumes that must leave the saga suspended. */
-class SuspensionsTest {
+class TurnClaimsTest {
 
     private static final TransactionId SAGA = TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]);
     private static final Duration LIMIT = Duration.ofSeconds(20);
 
     private final Map<String, String> requests = new ConcurrentHashMap<>();
 
+    private TurnFailure onFailure = TurnFailure.ABORT_SAGA;
     private volatile Instant deadline = Instant.now().plusSeconds(3_600);
 
     @Test
@@ -41,6 +43,15 @@ class SuspensionsTest {
         ResumeRequest resume = Json.wire().read(requests.getOrDefault("resume", ""), ResumeRequest.class);
         assertThat(Json.wire().read(requests.getOrDefault("suspend", ""), SuspendRequest.class))
                 .isEqualTo(new SuspendRequest(5, resume.claim(), null));
+    }
+
+    @Test
+    void refusesATurnThatMustFailAloneBelowLevel12() throws IOException {
+        onFailure = TurnFailure.SUSPEND;
+
+        assertClaimIsUnavailable();
+
+        assertThat(requests).containsOnlyKeys(SAGA.value());
     }
 
     @Test
@@ -58,10 +69,12 @@ class SuspensionsTest {
         server.start();
         try {
             URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-            Suspensions suspensions = new Suspensions(TestDefaults.clusters(
-                    TestClients.of(TestClients.settings(List.of(url), null, LIMIT, LIMIT, LIMIT))));
+            TurnClaims claims = new TurnClaims(
+                    TestDefaults.clusters(
+                            TestClients.of(TestClients.settings(List.of(url), null, LIMIT, LIMIT, LIMIT))),
+                    cluster -> null);
 
-            assertThatThrownBy(() -> suspensions.claim(SAGA, LIMIT))
+            assertThatThrownBy(() -> claims.claim(SAGA, LIMIT, onFailure))
                     .isInstanceOfSatisfying(SagaNotSuspendedException.class, refused -> assertThat(refused.state())
                             .isEqualTo(SagaNotSuspendedException.State.UNAVAILABLE));
         } finally {
