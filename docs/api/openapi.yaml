@@ -1092,15 +1092,56 @@ paths:
             application/problem+json:
               schema:
                 $ref: "#/components/schemas/Problem"
+  /v1/sagas/{id}/cancel-turn:
+    post:
+      tags:
+      - Transactions
+      summary: "Undo the running turn of a saga, and leave the saga open"
+      description: "Only for the saga's owner, from feature level 12. Idempotent.\
+        \ Cancels the branches whose ids begin with t, the turn's number and a dot,\
+        \ last first, and then suspends the saga. Roles: client, operator."
+      operationId: cancelTurn
+      parameters:
+      - name: id
+        in: path
+        required: true
+        schema:
+          type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/CancelTurnRequest"
+        required: true
+      responses:
+        "200":
+          description: "the turn is cancelled, or is being cancelled"
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TransactionView"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
   /v1/sagas/{id}/resume:
     post:
       tags:
       - Transactions
       summary: Start the next turn of a suspended saga
-      description: "Only for the saga's owner. Idempotent for a claim. Aborts the\
-        \ saga if its running turn has exceeded its timeout. Roles: client, operator."
+      description: "Only for the saga's owner. Idempotent for a claim. Ends a running\
+        \ turn that has exceeded its timeout: alone if it has declared heartbeats,\
+        \ and otherwise by aborting the saga. Roles: client, operator."
       operationId: resumeSaga
       parameters:
+      - name: Concordat-Heartbeat
+        in: header
+        description: The turn's heartbeat terms. It is cancelled once its heartbeats
+          end
+        schema:
+          type: string
       - name: id
         in: path
         required: true
@@ -2052,6 +2093,26 @@ components:
       - step-failed
       examples:
       - rejected
+    CancelTurnRequest:
+      type: object
+      examples:
+      - turn: 1
+        claim: request-42
+      properties:
+        turn:
+          type: integer
+          format: int32
+        claim:
+          type: string
+        reason:
+          type: string
+        branches:
+          type: array
+          items:
+            $ref: "#/components/schemas/BranchRequest"
+      required:
+      - claim
+      - turn
     CircuitState:
       type: string
       enum:
@@ -2370,6 +2431,7 @@ components:
       - call-reported
       - suspended
       - resumed
+      - turn-cancelled
       - commit-decided
       - abort-decided
       - branch-acknowledged
@@ -3191,12 +3253,12 @@ components:
         \ (404), transaction-unknown (404), branch-unknown (404), lock-not-held (404),\
         \ history-off (404), method-not-allowed (405), not-acceptable (406), transaction-aborted\
         \ (409), transaction-committed (409), transaction-decided (409), branch-conflict\
-        \ (409), saga-conflict (409), membership-conflict (409), database-conflict\
-        \ (409), not-resolvable (409), lock-held (409), lock-lost (409), outcome-forgotten\
-        \ (410), too-large (413), unsupported-media-type (415), foreign-host (421),\
-        \ rate-limited (429), internal-error (500), unavailable (503), overloaded\
-        \ (503), votes-pending (503), cut-unavailable (503), history-unavailable (503),\
-        \ outcome-unknown (504). This node explains it there."
+        \ (409), saga-conflict (409), turn-cancelled (409), membership-conflict (409),\
+        \ database-conflict (409), not-resolvable (409), lock-held (409), lock-lost\
+        \ (409), outcome-forgotten (410), too-large (413), unsupported-media-type\
+        \ (415), foreign-host (421), rate-limited (429), internal-error (500), unavailable\
+        \ (503), overloaded (503), votes-pending (503), cut-unavailable (503), history-unavailable\
+        \ (503), outcome-unknown (504). This node explains it there."
       examples:
       - type: /concordat/problems/transaction-aborted
         title: The transaction was aborted
@@ -3406,6 +3468,9 @@ components:
         expiresAt:
           type: string
           format: date-time
+        lastCancelled:
+          type: integer
+          format: int32
       required:
       - since
       - state

@@ -2,6 +2,7 @@ package dev.concordat.coordinator.deadline;
 
 import dev.concordat.coordinator.runtime.AppliedListener;
 import dev.concordat.coordinator.runtime.Proposer;
+import dev.concordat.coordinator.transaction.Active;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Effect;
@@ -97,7 +98,10 @@ final class DeadlineWatch implements AppliedListener {
                 LOG.atInfo()
                         .addKeyValue("transaction", id)
                         .addKeyValue("name", aborted.transaction().header().name())
-                        .log("A saga has expired, so its steps are cancelled");
+                        .log(
+                                aborted.transaction() instanceof Active
+                                        ? "A turn of a saga has exceeded its timeout with prepared branches, so it is cancelled"
+                                        : "A saga has expired, so its steps are cancelled");
             }
         });
     }

@@ -75,7 +75,7 @@ record WireEnum(String name, List<String> values, List<String> fields) {
                     List.of("prepare", "commit", "abort", CutOrder.SNAPSHOT, CutOrder.RESTORE_POINT, CutOrder.RELEASE),
                     "PollOrder.action"),
             of("Await", List.of("completion", "decision"), "CommitRequest.await"),
-            of("SagaState", List.of(SagaView.RUNNING, SagaView.SUSPENDED), "SagaView.state"),
+            of("SagaState", List.of(SagaView.RUNNING, SagaView.CANCELLING, SagaView.SUSPENDED), "SagaView.state"),
             of("UndecidedStatus", List.of("active", "unknown", "lost"), "UndecidedTransaction.status"),
             of(
                     "CircuitState",

@@ -61,10 +61,6 @@ class TurnCancellationGoldenFilesTest {
         for (Command command : ENTRY.commands()) {
             state = Protocol.apply(state, command, ENTRY.leaderTime()).state();
         }
-        /*GEN*/ java.nio.file.Files.writeString(
-                java.nio.file.Path.of("/tmp/w/turns-golden.txt"),
-                java.util.HexFormat.of().formatHex(EntryCodec.encode(ENTRY)) + "\n"
-                        + java.util.HexFormat.of().formatHex(SnapshotBytes.of(state)));
         byte[] golden = GoldenFilesTest.golden("snapshot-level12-turns.hex");
 
         assertThat(state.table().unfinished()).containsExactly(CANCELLING);

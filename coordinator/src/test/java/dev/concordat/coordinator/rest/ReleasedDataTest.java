@@ -75,7 +75,11 @@ class ReleasedDataTest {
             assertNewTokenIsLarger(node, data);
 
             assertDecisionsAreDelivered(node, data);
-            data.idsOf("saga-suspended").forEach(id -> resume(node, id, 1));
+            data.idsOf("saga-suspended").forEach(id -> {
+                resume(node, id, 1);
+                cancelTurn(node, id, 1);
+                resume(node, id, 2);
+            });
             data.idsOf("saga-marked").forEach(id -> resume(node, id, 2));
             data.idsOf("active", "locking", "saga-running", "saga-suspended", "saga-resumed", "saga-marked")
                     .forEach(id -> commit(node, id, "{}"));
@@ -204,6 +208,13 @@ class ReleasedDataTest {
         String claim = "{\"turn\": " + turn + ", \"claim\": \"again\", \"timeout\": \"PT1M\"}";
         Response resumed = send(node, "shop", "POST", "/v1/sagas/" + id + "/resume", claim);
         assertThat(resumed.status()).as(resumed.text("detail")).isEqualTo(200);
+    }
+
+    private static void cancelTurn(RunningNode node, String id, int turn) {
+        String claim = "{\"turn\": " + turn + ", \"claim\": \"again\"}";
+        await().until(() -> send(node, "shop", "POST", "/v1/sagas/" + id + "/cancel-turn", claim)
+                        .status()
+                == 200);
     }
 
     private static void commit(RunningNode node, String id, String body) {

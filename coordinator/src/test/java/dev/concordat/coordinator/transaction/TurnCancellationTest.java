@@ -8,11 +8,8 @@ import static dev.concordat.coordinator.transaction.TransactionFixtures.commit;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.enlist;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.expire;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.hazard;
-import static dev.concordat.coordinator.transaction.TransactionFixtures.prepared;
-import static dev.concordat.coordinator.transaction.TransactionFixtures.readOnly;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.resolve;
 import static dev.concordat.coordinator.transaction.TransactionFixtures.retry;
-import static dev.concordat.coordinator.transaction.TransactionFixtures.unvoted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.protocol.AbortReason;
@@ -20,6 +17,7 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.Outcome;
 import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.internal.HeartbeatTerms;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +27,7 @@ import org.junit.jupiter.api.Test;
 class TurnCancellationTest {
 
     private static final int LEVEL = ClusterNodes.TURN_CANCELLATION_LEVEL;
+    private static final ParticipantName BANK = new ParticipantName("bank");
     private static final HeartbeatTerms TERMS = new HeartbeatTerms(Duration.ofSeconds(5), 3);
 
     private final TestReplica replica = TestReplica.after(
@@ -39,8 +38,20 @@ class TurnCancellationTest {
         return new Command.Begin(ID, "trip", timeout, null, true);
     }
 
+    private static BranchSpec prepared(String id) {
+        return unvoted(id).withVote(Vote.PREPARED);
+    }
+
+    private static BranchSpec readOnly(String id) {
+        return unvoted(id).withVote(Vote.READ_ONLY);
+    }
+
+    private static BranchSpec unvoted(String id) {
+        return new BranchSpec(new BranchId(id), BANK, null, null);
+    }
+
     private static Command step(String id) {
-        return enlist(new BranchSpec(new BranchId(id), new ParticipantName("bank-" + id), null, null, null, true));
+        return enlist(new BranchSpec(new BranchId(id), BANK, null, null, null, true));
     }
 
     private static Command suspend(int turn, BranchSpec... votes) {

@@ -121,7 +121,7 @@ abstract class TccCases {
         assertThatThrownBy(() -> global.execute(options.withResume(id), saga -> {
                     seats.charge(item, Duration.ZERO);
                     seats.write(item);
-                    return true;
+                    return Objects.requireNonNull(saga).suspend();
                 }))
                 .hasStackTraceContaining("is not a step");
 

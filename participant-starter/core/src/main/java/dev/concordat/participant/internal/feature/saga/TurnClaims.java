@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.feature.saga;
 
-import dev.concordat.participant.SagaAbortedException;
 import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.SagaAbortedException;
 import dev.concordat.participant.SagaNotSuspendedException;
 import dev.concordat.participant.SagaNotSuspendedException.State;
 import dev.concordat.participant.TurnFailure;
@@ -22,7 +22,6 @@ import dev.concordat.protocol.internal.json.JsonValue;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
