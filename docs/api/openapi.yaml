@@ -3442,6 +3442,7 @@ components:
       type: string
       enum:
       - running
+      - cancelling
       - suspended
       examples:
       - running
