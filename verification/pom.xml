@@ -74,6 +74,7 @@
         <module>stack</module>
         <module>benchmark/seata-server</module>
         <module>benchmark</module>
+        <module>benchmark/width</module>
         <module>chaos</module>
       </modules>
     </profile>

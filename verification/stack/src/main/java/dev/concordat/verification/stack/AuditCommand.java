@@ -50,9 +50,10 @@ public final class AuditCommand {
                 databases.getFirst().password());
     }
 
-    /** On MariaDB, each database has its own user. */
+    /** On MariaDB and MySQL, each database has its own user. */
     private static String argument(Database database) {
-        return "--database=" + database.url() + (Commands.isMariaDb(database) ? "&user=" + database.user() : "");
+        boolean isPostgres = database.url().startsWith("jdbc:postgresql:");
+        return "--database=" + database.url() + (isPostgres ? "" : "&user=" + database.user());
     }
 
     /**
