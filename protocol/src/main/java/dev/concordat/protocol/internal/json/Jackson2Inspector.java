@@ -147,6 +147,8 @@ final class Jackson2Inspector implements JsonInspector {
         /** The names of the properties, which the deserializer lists by their hash codes. */
         private final List<String> order;
 
+        private transient volatile @Nullable ObjectLayout cachedLayout;
+
         Traced(JsonDeserializer<?> target, List<String> order) {
             super(target);
             this.order = order;
@@ -172,6 +174,15 @@ final class Jackson2Inspector implements JsonInspector {
         }
 
         private ObjectLayout layout(DeserializationConfig config) {
+            ObjectLayout layout = cachedLayout;
+            if (layout == null) {
+                layout = readLayout(config);
+                cachedLayout = layout;
+            }
+            return layout;
+        }
+
+        private ObjectLayout readLayout(DeserializationConfig config) {
             if (!(getDelegatee() instanceof BeanDeserializerBase bean)) {
                 return new ObjectLayout(Map.class, null, null);
             }

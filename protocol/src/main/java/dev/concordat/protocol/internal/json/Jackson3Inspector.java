@@ -148,6 +148,7 @@ final class Jackson3Inspector implements JsonInspector {
     private static final class Traced extends DelegatingDeserializer {
 
         private final boolean unwrapped;
+        private volatile @Nullable ObjectLayout cachedLayout;
 
         Traced(ValueDeserializer<?> target, boolean unwrapped) {
             super(target);
@@ -187,6 +188,15 @@ final class Jackson3Inspector implements JsonInspector {
         }
 
         private ObjectLayout layout(DeserializationContext context) {
+            ObjectLayout layout = cachedLayout;
+            if (layout == null) {
+                layout = readLayout(context);
+                cachedLayout = layout;
+            }
+            return layout;
+        }
+
+        private ObjectLayout readLayout(DeserializationContext context) {
             if (!(getDelegatee() instanceof BeanDeserializerBase bean)) {
                 return new ObjectLayout(Map.class, null, null);
             }
