@@ -13,6 +13,66 @@ security:
 - token: []
 - {}
 paths:
+  /v1/actions:
+    get:
+      tags:
+      - Operators
+      summary: "List the last 200 operator actions, newest first"
+      description: "Needs no history. The criteria are those of /v1/history/actions.\
+        \ result is done, unchanged, refused, failed or unknown. limit is 1 to 500\
+        \ (default 50); after is the value of next from the previous page. Roles:\
+        \ viewer, operator."
+      operationId: recentActions
+      parameters:
+      - name: from
+        in: query
+        required: false
+        schema:
+          type: string
+      - name: to
+        in: query
+        required: false
+        schema:
+          type: string
+      - name: operator
+        in: query
+        required: false
+        schema:
+          type: string
+      - name: action
+        in: query
+        required: false
+        schema:
+          type: string
+      - name: transaction
+        in: query
+        required: false
+        schema:
+          type: string
+      - name: limit
+        in: query
+        required: false
+        schema:
+          type: integer
+          format: int32
+      - name: after
+        in: query
+        required: false
+        schema:
+          type: string
+      responses:
+        "200":
+          description: a page
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ActionPage"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
   /v1/cluster:
     get:
       tags:
@@ -445,9 +505,9 @@ paths:
       summary: "Search finished transactions, newest first"
       description: "All given criteria must match. from (inclusive) and to (exclusive)\
         \ are timestamps such as 2026-03-01T12:00:00Z and apply to the creation time;\
-        \ reason is the abort reason. limit is 1 to 500 (default 50); after is the\
-        \ value of next from the previous page. gaps lists the periods for which transactions\
-        \ may be missing. Roles: client, viewer, operator."
+        \ reason is the abort reason; label ignores case. limit is 1 to 500 (default\
+        \ 50); after is the value of next from the previous page. gaps lists the periods\
+        \ for which transactions may be missing. Roles: client, viewer, operator."
       operationId: searchHistory
       parameters:
       - name: from
@@ -471,6 +531,11 @@ paths:
         schema:
           type: string
       - name: name
+        in: query
+        required: false
+        schema:
+          type: string
+      - name: label
         in: query
         required: false
         schema:
@@ -1204,9 +1269,10 @@ paths:
       tags:
       - Transactions
       summary: "List transactions, newest first"
-      description: "All given criteria must match. olderThan is a duration (PT5M);\
-        \ limit is 1 to 500 (default 50); after is the value of next from the previous\
-        \ page. Roles: viewer, operator."
+      description: "All given criteria must match. status may also be suspended, a\
+        \ subset of active; label ignores case; olderThan is a duration (PT5M); limit\
+        \ is 1 to 500 (default 50); after is the value of next from the previous page.\
+        \ Roles: viewer, operator."
       operationId: list
       parameters:
       - name: status
@@ -1220,6 +1286,11 @@ paths:
         schema:
           type: string
       - name: name
+        in: query
+        required: false
+        schema:
+          type: string
+      - name: label
         in: query
         required: false
         schema:
@@ -1778,6 +1849,7 @@ components:
           action: retry
           operator: alice
           transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+          result: done
       properties:
         items:
           type: array
@@ -1795,6 +1867,7 @@ components:
         action: retry
         operator: alice
         transaction: 01KJMJ4M00VXZNTR5PDC2SC1VT
+        result: done
       properties:
         id:
           type: string
@@ -1815,10 +1888,15 @@ components:
           type: string
         reason:
           type: string
+        result:
+          type: string
+        detail:
+          type: string
       required:
       - action
       - at
       - id
+      - result
     Await:
       type: string
       enum:
@@ -1831,12 +1909,15 @@ components:
       examples:
       - name: transfer
         timeout: PT30S
+        label: order-4711
       properties:
         name:
           type: string
         timeout:
           type: string
           format: duration
+        label:
+          type: string
     BegunView:
       type: object
       examples:
@@ -1894,6 +1975,17 @@ components:
           type: string
         saga:
           type: boolean
+        label:
+          type: string
+        suspendedAt:
+          type: string
+          format: date-time
+        abortedBy:
+          type: string
+        participants:
+          type: array
+          items:
+            type: string
         context:
           type: string
           description: The value for the header Concordat-Transaction of each call.
@@ -1968,6 +2060,8 @@ components:
           type: string
         kind:
           $ref: "#/components/schemas/BranchKind"
+        name:
+          type: string
       required:
       - branch
       - participant
@@ -2035,6 +2129,10 @@ components:
         kind:
           $ref: "#/components/schemas/BranchKind"
         waitsFor:
+          type: string
+        name:
+          type: string
+        stepState:
           type: string
       required:
       - attempts
@@ -2637,6 +2735,17 @@ components:
           type: string
         saga:
           type: boolean
+        label:
+          type: string
+        suspendedAt:
+          type: string
+          format: date-time
+        abortedBy:
+          type: string
+        participants:
+          type: array
+          items:
+            type: string
         recordedAt:
           type: string
           format: date-time
@@ -3022,6 +3131,8 @@ components:
           type: array
           items:
             type: string
+        label:
+          type: string
       required:
       - holders
       - transaction
@@ -3432,12 +3543,15 @@ components:
       examples:
       - name: transfer
         timeout: PT1H
+        label: trip-4711
       properties:
         name:
           type: string
         timeout:
           type: string
           format: duration
+        label:
+          type: string
     SagaState:
       type: string
       enum:
@@ -3699,6 +3813,17 @@ components:
           type: string
         saga:
           type: boolean
+        label:
+          type: string
+        suspendedAt:
+          type: string
+          format: date-time
+        abortedBy:
+          type: string
+        participants:
+          type: array
+          items:
+            type: string
       required:
       - branches
       - createdAt
@@ -3782,6 +3907,8 @@ components:
           type: array
           items:
             type: string
+        label:
+          type: string
       required:
       - branches
       - createdAt

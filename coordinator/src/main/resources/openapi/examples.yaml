@@ -35,8 +35,8 @@ fields:
 
 # By schema: further fields, and other values. A field without a value gets the usual one.
 AbortRequest: {reason: the customer has cancelled}
-ActionView: {id: *transaction, action: retry, operator: alice, transaction: }
-BeginRequest: {name: , timeout: PT30S}
+ActionView: {id: *transaction, action: retry, result: done, operator: alice, transaction: }
+BeginRequest: {name: , label: order-4711, timeout: PT30S}
 BegunView:
   name:
   deadline:
@@ -69,7 +69,7 @@ Problem:
   reason: deadline-passed
 ReportedTransaction: {timeout: PT5S, nodes: 3}
 ResolveRequest: {reason: the entry is in the ledger}
-SagaRequest: {name: , timeout: PT1H}
+SagaRequest: {name: , label: trip-4711, timeout: PT1H}
 TicketView: {name: , locked: false, holders: [bank-a]}
 TransactionView: {name: , status: committed, decision: commit, decidedAt: , completedAt: }
 WaitsRequest: {waits: }

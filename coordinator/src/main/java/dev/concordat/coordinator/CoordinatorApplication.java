@@ -16,6 +16,7 @@ import org.springframework.boot.validation.autoconfigure.ValidationAutoConfigura
 @SpringBootApplication(
         // Only the packages that have components: scanning the log's classes would double the scan time of each start.
         scanBasePackages = {
+            "dev.concordat.coordinator.action",
             "dev.concordat.coordinator.cluster",
             "dev.concordat.coordinator.config",
             "dev.concordat.coordinator.console",

@@ -60,10 +60,12 @@ class ArchitectureTest {
             Map.entry("console", List.of("config")),
             Map.entry("lra", List.of("config")),
             Map.entry("docs", List.of()),
+            Map.entry("action", List.of("rest", "cluster", "lra")),
             Map.entry("openapi", List.of("config")),
             Map.entry(
                     "web",
                     List.of(
+                            "action",
                             "lra",
                             "cut",
                             "deadlock",
@@ -88,6 +90,7 @@ class ArchitectureTest {
             Map.entry(
                     "runtime",
                     List.of(
+                            "action",
                             "openapi",
                             "lra",
                             "cut",
@@ -121,6 +124,7 @@ class ArchitectureTest {
             Map.entry(
                     "security",
                     List.of(
+                            "action",
                             "openapi",
                             "lra",
                             "cut",
@@ -154,6 +158,7 @@ class ArchitectureTest {
             Map.entry(
                     "transaction",
                     List.of(
+                            "action",
                             "openapi",
                             "lra",
                             "cut",

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param instance the only instance of the participant that can prepare this branch, because it holds it open; if
  *     absent, any instance can
  * @param kind {@value #STEP} to enlist a step of a saga; absent otherwise, and always in a list
+ * @param name the name under which operators see a step
  */
 public record BranchRequest(
         String branch,
@@ -18,10 +19,22 @@ public record BranchRequest(
         @Nullable String vote,
         @Nullable String callback,
         @Nullable String instance,
-        @Nullable String kind) {
+        @Nullable String kind,
+        @Nullable String name) {
 
     /** The kind of a saga's step. Steps are cancelled one at a time, in the reverse order of their enlistment. */
     public static final String STEP = "step";
+
+    /** Creates a branch without a name. */
+    public BranchRequest(
+            String branch,
+            String participant,
+            @Nullable String vote,
+            @Nullable String callback,
+            @Nullable String instance,
+            @Nullable String kind) {
+        this(branch, participant, vote, callback, instance, kind, null);
+    }
 
     /** Creates a branch without a kind. */
     public BranchRequest(
@@ -41,5 +54,10 @@ public record BranchRequest(
     /** Creates a step of a saga, to be enlisted before its work begins. */
     public static BranchRequest step(String branch, String participant) {
         return new BranchRequest(branch, participant, null, null, null, STEP);
+    }
+
+    /** Returns this step with a name. */
+    public BranchRequest named(@Nullable String stepName) {
+        return new BranchRequest(branch, participant, vote, callback, instance, kind, stepName);
     }
 }

@@ -12,8 +12,8 @@ public record ParticipantName(String value) implements Comparable<ParticipantNam
         }
     }
 
-    /** Avoids a regular expression, for the same reason as {@link BranchId}. */
-    private static boolean isWellFormed(String name) {
+    /** Whether the text is a valid name. Avoids a regular expression, for the same reason as {@link BranchId}. */
+    public static boolean isWellFormed(String name) {
         for (int i = 0; i < name.length(); i++) {
             char c = name.charAt(i);
             if (!((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-')) {

@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  *     timeline are no longer kept; otherwise absent
  * @param trace id of the trace that contains the decision, 32 hexadecimal digits; absent if there was none
  * @param saga true for a saga; otherwise absent
+ * @param label its business key; a summary has it only in the results of a search by label
+ * @param suspendedAt present while a saga is suspended, which is still {@code active}
+ * @param abortedBy the operator who aborted it
+ * @param participants with {@code abortedBy}: the services where it is known to have had work, even without a listed branch
  */
 public record TransactionView(
         String transaction,
@@ -34,7 +38,52 @@ public record TransactionView(
         List<TimelineEvent> timeline,
         @Nullable Boolean summary,
         @Nullable String trace,
-        @Nullable Boolean saga) {
+        @Nullable Boolean saga,
+        @Nullable String label,
+        @Nullable Instant suspendedAt,
+        @Nullable String abortedBy,
+        @Nullable List<String> participants) {
+
+    /** Creates the view of a transaction that has no label, is not suspended, and that no operator has aborted. */
+    public TransactionView(
+            String transaction,
+            @Nullable String name,
+            @Nullable String initiator,
+            String status,
+            @Nullable String decision,
+            @Nullable String reason,
+            @Nullable String cause,
+            Instant createdAt,
+            @Nullable Instant deadline,
+            @Nullable Instant decidedAt,
+            @Nullable Instant completedAt,
+            List<BranchView> branches,
+            List<TimelineEvent> timeline,
+            @Nullable Boolean summary,
+            @Nullable String trace,
+            @Nullable Boolean saga) {
+        this(
+                transaction,
+                name,
+                initiator,
+                status,
+                decision,
+                reason,
+                cause,
+                createdAt,
+                deadline,
+                decidedAt,
+                completedAt,
+                branches,
+                timeline,
+                summary,
+                trace,
+                saga,
+                null,
+                null,
+                null,
+                null);
+    }
 
     public TransactionView {
         branches = List.copyOf(branches);

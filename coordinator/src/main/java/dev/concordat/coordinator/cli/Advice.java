@@ -23,7 +23,10 @@ final class Advice {
         long open = view.branches().stream().filter(ParticipantBacklog::isOpen).count();
         String openBranches = open == 1 ? "1 branch has" : open + " branches have";
         return switch (view.status()) {
-            case "active" -> "Nothing is decided yet.";
+            case "active" ->
+                view.suspendedAt() == null
+                        ? "Nothing is decided yet."
+                        : "No request is running in it, and the work of its steps is in effect.";
             case "committing" ->
                 "The decision is to commit, which cannot be undone; " + openBranches + " not acknowledged it.";
             case "aborting" ->
@@ -98,8 +101,9 @@ final class Advice {
                             + " out why:",
                     "doctor");
         }
-        return NextStep.of("Nothing: its initiator decides"
-                + (deadline == null ? "." : ", or it is aborted in " + Ages.since(now, deadline) + "."));
+        return NextStep.of(
+                (view.suspendedAt() == null ? "Nothing: its initiator decides" : "Nothing: the application resumes it")
+                        + (deadline == null ? "." : ", or it is aborted in " + Ages.since(now, deadline) + "."));
     }
 
     /** Whether the participant has received the order and could not execute it. */
@@ -110,7 +114,7 @@ final class Advice {
     private static List<NextStep> ofFailedCancel(String transaction, BranchView step) {
         return List.of(
                 NextStep.of(
-                        "Step " + step.branch() + ": " + step.participant()
+                        "Step " + TransactionText.title(step) + ": " + step.participant()
                                 + " cannot cancel it, so earlier steps wait. Fix the cause of its error, and retry:",
                         "retry",
                         transaction),
@@ -159,7 +163,7 @@ final class Advice {
                     + " if it is down, and fix the cause of the error. The command doctor finds a frozen instance.";
         }
         NextStep retry = NextStep.of(
-                "Branch " + branch.branch() + ": " + advice
+                "Branch " + TransactionText.title(branch) + ": " + advice
                         + " Delivery is then retried automatically; to retry now, which is always safe:",
                 "retry",
                 transaction);

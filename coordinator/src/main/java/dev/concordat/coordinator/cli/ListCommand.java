@@ -4,11 +4,14 @@ import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.TransactionReader;
 import dev.concordat.protocol.TransactionView;
+import dev.concordat.protocol.internal.DisplayNames;
 import dev.concordat.protocol.internal.DurationText;
+import dev.concordat.protocol.internal.UserInput;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -30,7 +33,7 @@ final class ListCommand implements ShellCommand {
     @Option(
             names = "--status",
             paramLabel = "STATUS",
-            description = "active, committing, committed, aborting or aborted")
+            description = "active, suspended, committing, committed, aborting or aborted")
     private @Nullable String status;
 
     @Option(names = "--participant", paramLabel = "NAME", description = "with a branch of this participant")
@@ -38,6 +41,9 @@ final class ListCommand implements ShellCommand {
 
     @Option(names = "--name", paramLabel = "NAME", description = "with exactly this name")
     private @Nullable String name;
+
+    @Option(names = "--label", paramLabel = "TEXT", description = "with this business key, in any case")
+    private @Nullable String label;
 
     @Option(names = "--older-than", paramLabel = "DURATION", description = "such as 90s, 5m, 2h or PT5M")
     private @Nullable String olderThan;
@@ -54,7 +60,7 @@ final class ListCommand implements ShellCommand {
         List<TransactionView> views =
                 page.path("items").valueStream().map(TransactionReader::view).toList();
         String next = page.path("next").asString("");
-        session.print(page, () -> text(views, session.now()) + hints(views, next, session));
+        session.print(page, () -> text(views, session.now()) + open(session) + hints(views, next, session));
         return Verdict.CLEAN;
     }
 
@@ -99,44 +105,67 @@ final class ListCommand implements ShellCommand {
                                 .toList(),
                         next.isEmpty() ? null : next,
                         pages.failures().isEmpty() ? null : pages.failures()),
-                () -> table(items, overall.now()) + pages.failureText() + hints(views, next, overall));
+                () -> table(items, overall.now())
+                        + pages.failureText()
+                        + String.join("", sessions.queryAll(this::open).values().values())
+                        + hints(views, next, overall));
         return pages.failures().isEmpty() ? Verdict.CLEAN : Verdict.WARNINGS;
     }
 
     private static String table(List<Item> items, Instant now) {
-        Table table = Table.uncut(withColumns("transaction", "cluster"));
-        items.forEach(
-                item -> table.addRow(withCells(item.view(), now, item.view().transaction(), item.cluster())));
+        boolean labelled = items.stream().anyMatch(item -> item.view().label() != null);
+        Table table = Table.uncut(withColumns(labelled, "transaction", "cluster"));
+        items.forEach(item ->
+                table.addRow(withCells(item.view(), labelled, now, item.view().transaction(), item.cluster())));
         return items.isEmpty() ? text(List.of(), now) : table.toString();
     }
 
-    private static String[] withColumns(String... first) {
+    private static String[] withColumns(boolean labelled, String... first) {
         return Stream.concat(
                         Stream.of(first),
-                        Stream.of("status", ">age", ">branches", "waits for", "name", "initiator", "reason"))
+                        Stream.of("status", ">age", ">branches", "waits for", "name", "initiator", "label", "reason")
+                                .filter(column -> labelled || !column.equals("label")))
                 .toArray(String[]::new);
     }
 
-    private static Object[] withCells(TransactionView view, Instant now, String... first) {
+    private static Object[] withCells(TransactionView view, boolean labelled, Instant now, String... first) {
         String initiator = Objects.requireNonNullElse(view.initiator(), "");
         String reason = Objects.requireNonNullElse(view.cause(), "");
         String name = Objects.requireNonNullElse(view.name(), "");
-        return Stream.concat(
-                        Stream.of(first),
-                        Stream.of(
-                                view.status(),
-                                Ages.since(view.createdAt(), now),
-                                view.branches().size(),
-                                Table.cut(waitsFor(view)),
-                                Table.cut(orDash(name, initiator + reason)),
-                                orDash(initiator, reason),
-                                reason))
-                .toArray();
+        String label = Objects.requireNonNullElse(view.label(), "");
+        List<Object> cells = new ArrayList<>(List.of(first));
+        Collections.addAll(
+                cells,
+                TransactionText.status(view),
+                Ages.since(view.createdAt(), now),
+                view.branches().size(),
+                Table.cut(waitsFor(view)),
+                Table.cut(orDash(name, initiator + label + reason)),
+                orDash(initiator, label + reason));
+        if (labelled) {
+            cells.add(orDash(label, reason));
+        }
+        cells.add(reason);
+        return cells.toArray();
     }
 
     /** A script that splits a row at spaces would take the next cell for an empty one. */
     private static String orDash(String cell, String laterCells) {
         return cell.isEmpty() && !laterCells.isEmpty() ? "-" : cell;
+    }
+
+    /** The log has no record of a service's open transaction, so a search by label also reads the services' reports. */
+    private String open(Session session) {
+        String wanted = label == null ? null : DisplayNames.label(UserInput.unquote(label));
+        if (wanted == null || after != null) {
+            return "";
+        }
+        return UndecidedTransactions.read(session.coordinators(), ClusterSurvey.of(session.coordinators(), false))
+                .transactions()
+                .stream()
+                .filter(open -> open.status().equals("unknown") && wanted.equalsIgnoreCase(open.label()))
+                .map(open -> "\nStill open: " + open.transaction() + ", " + open.describe(session.now()) + ".\n")
+                .collect(Collectors.joining());
     }
 
     private JsonNode page(Session session) {
@@ -148,6 +177,7 @@ final class ListCommand implements ShellCommand {
         add(parts, "status", status == null ? null : status.toLowerCase(Locale.ROOT));
         add(parts, "participant", participant);
         add(parts, "name", name);
+        add(parts, "label", label);
         add(parts, "olderThan", olderThan == null ? null : duration(olderThan));
         add(parts, "limit", limit);
         add(parts, "after", after);
@@ -174,14 +204,15 @@ final class ListCommand implements ShellCommand {
         if (transactions.isEmpty()) {
             return "No transaction matches.\n";
         }
-        Table table = Table.uncut(withColumns("transaction"));
-        transactions.forEach(view -> table.addRow(withCells(view, now, view.transaction())));
+        boolean labelled = transactions.stream().anyMatch(view -> view.label() != null);
+        Table table = Table.uncut(withColumns(labelled, "transaction"));
+        transactions.forEach(view -> table.addRow(withCells(view, labelled, now, view.transaction())));
         return table.toString();
     }
 
     private static String waitsFor(TransactionView view) {
         if (view.decision() == null) {
-            return "its decision";
+            return view.suspendedAt() == null ? "its decision" : "its resumption";
         }
         String open = view.branches().stream()
                 .filter(ParticipantBacklog::isAwaited)
@@ -204,6 +235,7 @@ final class ListCommand implements ShellCommand {
             addOption(nextPageCommand, "status", status);
             addOption(nextPageCommand, "participant", participant);
             addOption(nextPageCommand, "name", name);
+            addOption(nextPageCommand, "label", label);
             addOption(nextPageCommand, "older-than", olderThan);
             addOption(nextPageCommand, "limit", limit);
             nextPageCommand.add("--after=" + next);

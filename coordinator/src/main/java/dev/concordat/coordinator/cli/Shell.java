@@ -129,6 +129,7 @@ public final class Shell {
                 new AbortCommand(),
                 new ResolveCommand(),
                 new LocksCommand(),
+                new ActionsCommand(),
                 new ClusterCommand(),
                 new DoctorCommand(),
                 new BackupCommand(),

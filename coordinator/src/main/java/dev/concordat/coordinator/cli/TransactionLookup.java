@@ -7,6 +7,7 @@ import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.coordinator.cli.client.TransactionReader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
+import dev.concordat.protocol.internal.UserInput;
 import java.time.Instant;
 import java.util.List;
 
@@ -22,7 +23,7 @@ final class TransactionLookup {
      */
     static TransactionId parseId(String text) {
         try {
-            return TransactionId.parse(text);
+            return TransactionId.parse(UserInput.unquote(text));
         } catch (IllegalArgumentException malformed) {
             throw new ClientFailure(
                     "This is not a transaction id (" + malformed.getMessage() + ")",

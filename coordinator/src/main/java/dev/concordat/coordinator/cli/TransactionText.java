@@ -6,11 +6,13 @@ import dev.concordat.coordinator.cli.client.Invocation;
 import dev.concordat.coordinator.cli.client.Paragraph;
 import dev.concordat.coordinator.cli.client.Printable;
 import dev.concordat.protocol.BranchView;
+import dev.concordat.protocol.SagaView;
 import dev.concordat.protocol.TransactionView;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Formats one transaction as human-readable text. */
@@ -27,8 +29,12 @@ final class TransactionText {
 
         StringBuilder text = new StringBuilder((view.saga() == null ? "transaction " : "saga ") + view.transaction()
                 + (view.name() == null ? "" : " (" + Printable.of(view.name()) + ")")
-                + "  " + view.status().toUpperCase(java.util.Locale.ROOT)
+                + "  " + status(view).toUpperCase(java.util.Locale.ROOT)
                 + (view.reason() == null ? "" : ", " + view.reason())
+                + (view.label() == null ? "" : "\nLabel: " + Printable.of(view.label()))
+                + (view.participants() == null || view.participants().isEmpty()
+                        ? ""
+                        : "\nHad work at: " + Printable.of(String.join(", ", view.participants())))
                 + (view.cause() == null ? "" : "\nCause: " + Printable.of(view.cause()))
                 + "\n" + Advice.describeState(view) + "\n");
         unlisted.forEach(
@@ -37,6 +43,9 @@ final class TransactionText {
         text.append("begun ").append(relativeTime(view.createdAt(), now));
         if (view.initiator() != null) {
             text.append(" by ").append(Printable.of(view.initiator()));
+        }
+        if (view.suspendedAt() != null) {
+            text.append(", suspended ").append(relativeTime(view.suspendedAt(), now));
         }
         if (view.decidedAt() != null) {
             text.append(", decided ").append(relativeTime(view.decidedAt(), now));
@@ -48,11 +57,16 @@ final class TransactionText {
         view.branches().stream()
                 .filter(branch -> branch.lastError() != null && ParticipantBacklog.isOpen(branch))
                 .forEach(branch -> text.append("\n")
-                        .append(Paragraph.of("Branch " + branch.branch() + ", last error: " + branch.lastError(), "")));
+                        .append(Paragraph.of("Branch " + title(branch) + ", last error: " + branch.lastError(), "")));
         return text.append("\n")
                 .append(timeline(view, now))
                 .append(NextStep.formatAll(Advice.of(view, !unlisted.isEmpty(), now), invocation))
                 .toString();
+    }
+
+    /** Returns the status for people, to whom a suspended saga is not active. */
+    static String status(TransactionView view) {
+        return view.suspendedAt() == null ? view.status() : SagaView.SUSPENDED;
     }
 
     /** Formats a transaction that only its services have reported. */
@@ -73,18 +87,34 @@ final class TransactionText {
         view.branches().stream()
                 .sorted(Comparator.comparing(branch -> view.saga() == null && !ParticipantBacklog.isOpen(branch)))
                 .forEach(branch -> table.addRow(
-                        branch.branch() + (Steps.isStep(branch) ? " (step)" : ""),
+                        branch.name() != null
+                                ? title(branch)
+                                : branch.branch() + (Steps.isStep(branch) ? " (step)" : ""),
                         branch.participant(),
-                        branch.vote() == null ? "-" : branch.vote(),
-                        branch.state(),
+                        branch.vote() == null || branch.stepState() != null ? "-" : branch.vote(),
+                        Objects.requireNonNullElse(branch.stepState(), branch.state()),
                         branch.attempts(),
-                        nextAttempt(branch, now)));
+                        nextAttempt(view, branch, now)));
         return table.toString();
     }
 
-    private static String nextAttempt(BranchView branch, Instant now) {
+    /** Returns a step's name together with the id that commands need, or else the id alone. */
+    static String title(BranchView branch) {
+        return branch.name() == null ? branch.branch() : branch.name() + " (" + branch.branch() + ")";
+    }
+
+    /** Replaces a text that is the id of a named step. */
+    private static String withTitle(TransactionView view, String text) {
+        return view.branches().stream()
+                .filter(branch -> branch.branch().equals(text))
+                .findFirst()
+                .map(TransactionText::title)
+                .orElse(text);
+    }
+
+    private static String nextAttempt(TransactionView view, BranchView branch, Instant now) {
         if (branch.waitsFor() != null) {
-            return "after branch " + branch.waitsFor();
+            return "after branch " + withTitle(view, branch.waitsFor());
         }
         @Nullable Instant nextAttempt = branch.nextAttemptAt();
         if (!ParticipantBacklog.isOpen(branch) || nextAttempt == null) {
@@ -99,7 +129,10 @@ final class TransactionText {
                 .forEach(event -> table.addRow(
                         event.at().truncatedTo(ChronoUnit.SECONDS),
                         Ages.since(event.at(), now),
-                        event.event() + (event.detail() == null ? "" : ": " + withReasonOnce(event.detail()))));
+                        event.event()
+                                + (event.detail() == null
+                                        ? ""
+                                        : ": " + withTitle(view, withReasonOnce(event.detail())))));
         return table.toString();
     }
 

@@ -44,12 +44,15 @@ record UndecidedTransactions(List<Transaction> transactions, List<String> unchec
             List<BranchRef> branches,
             @Nullable String initiator,
             @Nullable String name,
-            List<String> holders) {
+            List<String> holders,
+            @Nullable String label) {
 
         String begunBy() {
             return name == null
                     ? "an unknown method"
-                    : Printable.of(name + (initiator == null ? "" : " in " + initiator));
+                    : Printable.of(name
+                            + (label == null ? "" : " [" + label + "]")
+                            + (initiator == null ? "" : " in " + initiator));
         }
 
         /** Names the holders, and the other participants that inquire. */
@@ -82,7 +85,8 @@ record UndecidedTransactions(List<Transaction> transactions, List<String> unchec
                     name == null ? other.name : name,
                     Stream.concat(holders.stream(), other.holders.stream())
                             .distinct()
-                            .toList());
+                            .toList(),
+                    label == null ? other.label : label);
         }
     }
 
@@ -134,7 +138,8 @@ record UndecidedTransactions(List<Transaction> transactions, List<String> unchec
                 item.path("branches").valueStream().map(BranchRef::of).toList(),
                 item.path("initiator").stringValue(null),
                 item.path("name").stringValue(null),
-                item.path("holders").valueStream().map(JsonNode::asString).toList());
+                item.path("holders").valueStream().map(JsonNode::asString).toList(),
+                item.path("label").stringValue(null));
     }
 
     /** Returns the transaction if any node lists it, and its decision cannot have been lost. */

@@ -1,10 +1,13 @@
 package dev.concordat.coordinator.cluster;
 
+import dev.concordat.coordinator.action.OperatorActionLog;
+import dev.concordat.coordinator.action.Operators;
 import dev.concordat.coordinator.log.BackupCodec;
 import dev.concordat.coordinator.log.BackupHeader;
 import dev.concordat.coordinator.log.LogStatus;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.runtime.Coordinator;
+import dev.concordat.coordinator.transaction.ActionResult;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.LogTime;
 import io.swagger.v3.oas.annotations.Operation;
@@ -14,6 +17,7 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.BufferedOutputStream;
+import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
@@ -70,7 +74,7 @@ final class BackupController {
                             mediaType = MediaType.APPLICATION_OCTET_STREAM_VALUE,
                             schema = @Schema(type = "string", format = "binary")))
     ResponseEntity<StreamingResponseBody> backup(HttpServletRequest request) {
-        actionLog.record(request, "backup", null, null);
+        OperatorActionLog.Attempt attempt = actionLog.begin(Operators.action(request, "backup", null, null));
         LogStatus status = log.status();
         CoordinatorState state = coordinator.read();
         Instant now = clock.instant();
@@ -88,6 +92,14 @@ final class BackupController {
                 .header(
                         HttpHeaders.CONTENT_DISPOSITION,
                         ContentDisposition.attachment().filename(file).build().toString())
-                .body(out -> BackupCodec.write(header, state, new BufferedOutputStream(out, BUFFER_BYTES)));
+                .body(out -> {
+                    try {
+                        BackupCodec.write(header, state, new BufferedOutputStream(out, BUFFER_BYTES));
+                    } catch (IOException brokenOff) {
+                        attempt.end(ActionResult.Kind.FAILED, "The download broke off.");
+                        throw brokenOff;
+                    }
+                    attempt.end(ActionResult.Kind.DONE, null);
+                });
     }
 }

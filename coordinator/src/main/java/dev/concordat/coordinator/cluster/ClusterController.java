@@ -1,10 +1,13 @@
 package dev.concordat.coordinator.cluster;
 
+import dev.concordat.coordinator.action.OperatorActionLog;
+import dev.concordat.coordinator.action.Operators;
 import dev.concordat.coordinator.log.LogRefusedException;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
-import dev.concordat.coordinator.web.auth.Callers;
+import dev.concordat.coordinator.transaction.ActionResult;
+import dev.concordat.coordinator.transaction.Command.RecordAction;
 import dev.concordat.coordinator.web.problem.Problem;
 import dev.concordat.coordinator.web.request.NoContent;
 import io.swagger.v3.oas.annotations.Operation;
@@ -63,9 +66,14 @@ final class ClusterController {
     @Operation(operationId = "takeSnapshot", summary = "Write a snapshot on this node now")
     @ApiResponse(responseCode = "200", description = "the snapshot is durable")
     SnapshotView takeSnapshot(@RequestBody(required = false) @Nullable NoContent body, HttpServletRequest request) {
-        Callers.requireOperator(request);
+        RecordAction action = Operators.action(request, "snapshot", log.status().node(), null);
         try {
-            return new SnapshotView(log.takeSnapshot());
+            SnapshotView snapshot = new SnapshotView(log.takeSnapshot());
+            // A snapshot needs no leader, so its response does not wait for one.
+            if (log.status().leader() != null) {
+                actionLog.record(action, ActionResult.Kind.DONE, null);
+            }
+            return snapshot;
         } catch (LogRefusedException refused) {
             throw Problem.UNAVAILABLE.because(
                     "No snapshot was written: " + refused.getMessage() + ". Retry the request.");
@@ -85,8 +93,10 @@ final class ClusterController {
             @RequestParam @Nullable String reason,
             HttpServletRequest request) {
         String name = NodeValidation.nameFromPath(node);
-        actionLog.record(request, body.votes() ? "seat-voter" : "seat-standby", name, reason);
-        membershipService.addOrUpdate(name, body);
+        OperatorActionLog.Attempt attempt =
+                actionLog.begin(Operators.action(request, body.votes() ? "seat-voter" : "seat-standby", name, reason));
+        attempt.run(() -> membershipService.addOrUpdate(name, body));
+        attempt.end(ActionResult.Kind.DONE, null);
         return cluster();
     }
 
@@ -98,8 +108,11 @@ final class ClusterController {
     @ApiResponse(responseCode = "200", description = "the node is not a member")
     ClusterView remove(@PathVariable String node, @RequestParam @Nullable String reason, HttpServletRequest request) {
         String name = NodeValidation.nameFromPath(node);
-        actionLog.record(request, "remove-member", name, reason);
-        membershipService.remove(name);
+        // The state machine records the success when the node is forgotten, which also works if this node removes
+        // itself.
+        actionLog
+                .begin(Operators.action(request, RecordAction.REMOVE_MEMBER, name, reason))
+                .run(() -> membershipService.remove(name));
         return cluster();
     }
 
@@ -108,8 +121,10 @@ final class ClusterController {
     @ApiResponse(responseCode = "200", description = "the node is the leader")
     ClusterView transferLeadership(
             @RequestBody LeaderRequest body, @RequestParam @Nullable String reason, HttpServletRequest request) {
-        actionLog.record(request, "hand-over", body.node(), reason);
-        membershipService.transferLeadership(body.node());
+        OperatorActionLog.Attempt attempt =
+                actionLog.begin(Operators.action(request, "hand-over", body.node(), reason));
+        attempt.run(() -> membershipService.transferLeadership(body.node()));
+        attempt.end(ActionResult.Kind.DONE, null);
         return cluster();
     }
 }

@@ -1,5 +1,7 @@
 package dev.concordat.coordinator.cluster;
 
+import dev.concordat.coordinator.action.OperatorActionLog;
+import dev.concordat.coordinator.action.Operators;
 import dev.concordat.coordinator.runtime.Coordinator;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
@@ -37,9 +39,11 @@ final class RewindController {
     private static final Duration MIN_MARGIN = Duration.ofSeconds(10);
 
     private final Coordinator coordinator;
+    private final OperatorActionLog actionLog;
     private final InstantSource clock;
 
-    RewindController(Coordinator coordinator, InstantSource clock) {
+    RewindController(Coordinator coordinator, OperatorActionLog actionLog, InstantSource clock) {
+        this.actionLog = actionLog;
         this.coordinator = coordinator;
         this.clock = clock;
     }
@@ -69,6 +73,11 @@ final class RewindController {
                 Objects.requireNonNullElse(body.margin(), Limits.MAX_AHEAD),
                 operator,
                 Parameters.parseOptional("reason", reason, Texts::sanitizeReason));
+        return actionLog.recordingFailure(
+                Operators.action(request, "rewind-time", null, reason), () -> rewind(command));
+    }
+
+    private RewindView rewind(Command.RewindTime command) {
         validate(command);
         CoordinatorState state = coordinator.rewind(command);
         if (state.now().instant().isAfter(clock.instant().plus(MIN_MARGIN))) {
@@ -76,7 +85,7 @@ final class RewindController {
                     + " request. Check the clocks of all nodes, and retry with the current time.");
         }
         LOGGER.atInfo()
-                .addKeyValue("operator", operator)
+                .addKeyValue("operator", command.operator())
                 .addKeyValue("reason", command.reason())
                 .addKeyValue("log-time", state.now().instant())
                 .log("An operator has rewound log time");

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param outcome the branch outcome that the operator recorded
  * @param subject the affected node or other target
  * @param reason the operator's reason
+ * @param result {@code done}, {@code unchanged}, {@code refused}, {@code failed} or {@code unknown}
+ * @param detail why it is not done
  */
 record ActionView(
         String id,
@@ -25,4 +27,6 @@ record ActionView(
         @Nullable String branch,
         @Nullable String outcome,
         @Nullable String subject,
-        @Nullable String reason) {}
+        @Nullable String reason,
+        String result,
+        @Nullable String detail) {}

@@ -2,6 +2,7 @@ package dev.concordat.coordinator.history;
 
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
+import dev.concordat.coordinator.transaction.Label;
 import dev.concordat.coordinator.transaction.Status;
 import dev.concordat.coordinator.web.auth.Callers;
 import dev.concordat.coordinator.web.problem.Problem;
@@ -9,7 +10,7 @@ import dev.concordat.coordinator.web.request.Identifiers;
 import dev.concordat.coordinator.web.request.Parameters;
 import dev.concordat.coordinator.web.request.Texts;
 import dev.concordat.protocol.AbortReason;
-import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.SagaView;
 import dev.concordat.protocol.TransactionId;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
@@ -32,8 +33,7 @@ final class HistoryController {
     static final int DEFAULT_LIMIT = 50;
     static final int MAX_LIMIT = 500;
 
-    private static final String PAGING =
-            " limit is 1 to 500 (default 50); after is the value of next from the previous page.";
+    static final String PAGING = " limit is 1 to 500 (default 50); after is the value of next from the previous page.";
 
     private final @Nullable HistoryReader history;
     private final Identifiers identifiers;
@@ -76,7 +76,8 @@ final class HistoryController {
             operationId = "searchHistory",
             summary = "Search finished transactions, newest first",
             description = "All given criteria must match. from (inclusive) and to (exclusive) are timestamps such"
-                    + " as 2026-03-01T12:00:00Z and apply to the creation time; reason is the abort reason." + PAGING
+                    + " as 2026-03-01T12:00:00Z and apply to the creation time; reason is the abort reason; label ignores case."
+                    + PAGING
                     + " gaps lists the periods for which transactions may be missing.")
     @ApiResponse(responseCode = "200", description = "a page")
     HistoryReader.HistoryPage transactions(
@@ -85,21 +86,26 @@ final class HistoryController {
             @RequestParam @Nullable String status,
             @RequestParam @Nullable String participant,
             @RequestParam @Nullable String name,
+            @RequestParam @Nullable String label,
             @RequestParam @Nullable String reason,
             @RequestParam @Nullable String limit,
             @RequestParam @Nullable String after,
             HttpServletRequest http) {
         TransactionSearch search = new TransactionSearch(
                 timeRange(from, to),
-                Parameters.keyword("status", status, Status::fromWire),
-                Parameters.parseOptional("participant", participant, ParticipantName::new),
+                Parameters.keyword(
+                        "status",
+                        status,
+                        word -> word.equals(SagaView.SUSPENDED) ? Status.ACTIVE : Status.fromWire(word)),
+                Parameters.participant(participant),
                 Parameters.parseOptional("name", name, text -> Texts.validate(text, Texts.MAX_NAME)),
                 Parameters.keyword("reason", reason, AbortReason::fromWire),
                 Callers.of(http).hasAnyRole(Role.VIEWER)
                         ? null
                         : Callers.of(http).principal(),
                 Parameters.limit(limit, DEFAULT_LIMIT, MAX_LIMIT),
-                Parameters.parseOptional("after", after, TransactionId::parse));
+                Parameters.pasted("after", after, TransactionId::parse),
+                Label.of(Parameters.label(label)));
         return requireHistory().search(search);
     }
 
@@ -120,13 +126,7 @@ final class HistoryController {
             @RequestParam @Nullable String transaction,
             @RequestParam @Nullable String limit,
             @RequestParam @Nullable String after) {
-        ActionSearch search = new ActionSearch(
-                timeRange(from, to),
-                Parameters.parseOptional("operator", operator, text -> Texts.validate(text, Texts.MAX_NAME)),
-                Parameters.parseOptional("action", action, text -> Texts.validate(text, Texts.MAX_NAME)),
-                Parameters.parseOptional("transaction", transaction, TransactionId::parse),
-                Parameters.limit(limit, DEFAULT_LIMIT, MAX_LIMIT),
-                Parameters.parseOptional("after", after, TransactionId::parse));
+        ActionSearch search = ActionSearch.parse(timeRange(from, to), operator, action, transaction, limit, after);
         return requireHistory().search(search);
     }
 
@@ -139,7 +139,7 @@ final class HistoryController {
         return history;
     }
 
-    private static TimeRange timeRange(@Nullable String from, @Nullable String to) {
+    static TimeRange timeRange(@Nullable String from, @Nullable String to) {
         TimeRange timeRange = new TimeRange(Parameters.instant("from", from), Parameters.instant("to", to));
         if (timeRange.isEmpty()) {
             throw Problem.INVALID_REQUEST.because("The time range is empty: from must be earlier than to.");

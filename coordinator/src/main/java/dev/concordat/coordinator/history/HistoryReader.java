@@ -120,9 +120,7 @@ record HistoryReader(JdbcClient database, JdbcAggregateOperations aggregates, Js
             List<ActionView> found = aggregates.findAll(query, OperatorAction.class).stream()
                     .map(OperatorAction::view)
                     .toList();
-            boolean isLast = found.size() <= search.limit();
-            List<ActionView> items = isLast ? found : found.subList(0, search.limit());
-            return new ActionPage(items, isLast ? null : items.getLast().id());
+            return search.page(found);
         });
     }
 

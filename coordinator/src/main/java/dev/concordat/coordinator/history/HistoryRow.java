@@ -3,6 +3,10 @@ package dev.concordat.coordinator.history;
 import dev.concordat.coordinator.rest.ViewMapper;
 import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.Finished;
+import dev.concordat.coordinator.transaction.Header;
+import dev.concordat.coordinator.transaction.Label;
+import dev.concordat.coordinator.transaction.OperatorAbort;
+import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionView;
 import java.time.Instant;
 import java.util.List;
@@ -23,16 +27,16 @@ record HistoryRow(
         List<String> participants,
         @Nullable String owner,
         int rank,
-        TransactionView view) {
+        TransactionView view,
+        @Nullable String label,
+        @Nullable Long labelDigest) {
 
     private static final int RANK_FINISHED = 2;
     private static final int RANK_COMPLETE = 1;
 
-    /** The origin of an abort may arrive after the row was written. */
-    private static final int RANK_WITH_ORIGIN = 4;
-
     static HistoryRow of(Decided transaction, ViewMapper viewMapper) {
         TransactionView view = viewMapper.of(transaction);
+        Label label = transaction.header().label();
         return new HistoryRow(
                 view.transaction(),
                 view.name(),
@@ -41,21 +45,27 @@ record HistoryRow(
                 transaction instanceof Finished finished
                         ? finished.completedAt().instant()
                         : transaction.decidedAt().instant(),
-                transaction.branches().all().stream()
-                        .map(branch -> branch.participant().value())
-                        .distinct()
-                        .toList(),
+                transaction.participants().stream().map(ParticipantName::value).toList(),
                 transaction.header().owner(),
                 rankOf(transaction),
-                view);
+                view,
+                view.label(),
+                label == null ? null : label.digest());
     }
 
+    /** The origin, the label and the participants of an abort may arrive after the row was written, so each raises the rank. */
     private static int rankOf(Decided transaction) {
         int rank = (transaction instanceof Finished ? RANK_FINISHED : 0)
                 + (transaction.timeline().isSummary() ? 0 : RANK_COMPLETE);
-        return rank == RANK_FINISHED + RANK_COMPLETE && transaction.header().initiator() != null
-                ? RANK_WITH_ORIGIN
-                : rank;
+        if (rank < RANK_FINISHED + RANK_COMPLETE) {
+            return rank;
+        }
+        Header header = transaction.header();
+        OperatorAbort abort = header.operatorAbort();
+        return rank
+                + (header.initiator() == null ? 0 : 1)
+                + (header.label() == null ? 0 : 1)
+                + (abort == null ? 0 : abort.participants().size());
     }
 
     /** Returns a minimal copy, for when the database rejects the row's text values. */
@@ -85,6 +95,8 @@ record HistoryRow(
                         List.of(),
                         true,
                         null,
-                        view.saga()));
+                        view.saga()),
+                null,
+                labelDigest);
     }
 }

@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.history;
 
+import dev.concordat.coordinator.transaction.ActionResult;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.Effect;
 import dev.concordat.coordinator.transaction.Resolution;
@@ -25,16 +26,23 @@ record OperatorAction(
         @Nullable String branch,
         @Nullable String outcome,
         @Nullable String subject,
-        @Nullable String reason) {
+        @Nullable String reason,
+        @Nullable String result,
+        @Nullable String detail) {
 
     private static final String RETRY = "retry";
     private static final String RESOLVE = "resolve";
-    private static final Set<String> DECISIONS = Set.of("commit", "abort");
+    private static final Set<String> ON_TRANSACTIONS = Set.of("commit", "abort", RETRY, RESOLVE);
+
+    /** These are recorded before they run. Any other action without a result was recorded because it took effect. */
+    private static final Set<String> RECORDED_AHEAD =
+            Set.of("seat-voter", "seat-standby", "remove-member", "hand-over", "backup");
 
     OperatorAction {
         operator = storable(operator);
         subject = storable(subject);
         reason = storable(reason);
+        detail = storable(detail);
     }
 
     /** Replaces NUL, the only character that PostgreSQL cannot store. */
@@ -44,44 +52,52 @@ record OperatorAction(
 
     static OperatorAction of(Effect.OperatorActed acted) {
         Instant at = acted.at().instant();
-        OperatorAction withoutId =
-                switch (acted.command()) {
-                    case Command.Retry retry ->
-                        new OperatorAction(
-                                "", at, RETRY, retry.operator(), retry.id().value(), null, null, null, null);
-                    case Command.Resolve resolve -> {
-                        Resolution resolution = resolve.resolution();
-                        String transaction = resolve.id().value();
-                        String branch = resolve.branch().value();
-                        String outcome = resolution.outcome().wireName();
-                        yield new OperatorAction(
+        return switch (acted.command()) {
+            case Command.Retry retry ->
+                new OperatorAction(
+                                "", at, RETRY, retry.operator(), retry.id().value(), null, null, null, null, null, null)
+                        .withDerivedId();
+            case Command.Resolve resolve -> {
+                Resolution resolution = resolve.resolution();
+                yield new OperatorAction(
                                 "",
                                 at,
                                 RESOLVE,
                                 resolution.operator(),
-                                transaction,
-                                branch,
-                                outcome,
+                                resolve.id().value(),
+                                resolve.branch().value(),
+                                resolution.outcome().wireName(),
                                 null,
-                                resolution.reason());
-                    }
-                    case Command.RecordAction other -> {
-                        // An operator's decision on another principal's transaction arrives this way, with the
-                        // transaction as its subject.
-                        boolean isDecision = DECISIONS.contains(other.action());
-                        yield new OperatorAction(
-                                "",
-                                at,
-                                other.action(),
-                                other.operator(),
-                                isDecision ? other.subject() : null,
+                                resolution.reason(),
                                 null,
-                                null,
-                                isDecision ? null : other.subject(),
-                                other.reason());
-                    }
-                };
-        return withoutId.withDerivedId();
+                                null)
+                        .withDerivedId();
+            }
+            case Command.RecordAction recorded -> of(recorded, at);
+        };
+    }
+
+    private static OperatorAction of(Command.RecordAction recorded, Instant at) {
+        boolean isOnTransaction = ON_TRANSACTIONS.contains(recorded.action());
+        ActionResult result = recorded.result();
+        OperatorAction action = new OperatorAction(
+                result == null ? "" : result.id().value(),
+                result == null ? at : result.id().createdAt(),
+                recorded.action(),
+                recorded.operator(),
+                isOnTransaction ? recorded.subject() : null,
+                null,
+                null,
+                isOnTransaction ? null : recorded.subject(),
+                recorded.reason(),
+                result == null ? null : result.kind().wireName(),
+                result == null ? null : result.detail());
+        return result == null ? action.withDerivedId() : action;
+    }
+
+    /** Returns the record that counts among two with the same id: a result replaces only an unknown one. */
+    OperatorAction mergedWith(OperatorAction later) {
+        return ActionResult.Kind.UNKNOWN.wireName().equals(result) ? later : this;
     }
 
     /**
@@ -94,10 +110,33 @@ record OperatorAction(
         TransactionId derivedId =
                 TransactionId.of(doneAt.toEpochMilli(), Arrays.copyOf(digest, TransactionId.RANDOM_BYTES));
         return new OperatorAction(
-                derivedId.value(), doneAt, action, operator, transaction, branch, outcome, subject, reason);
+                derivedId.value(),
+                doneAt,
+                action,
+                operator,
+                transaction,
+                branch,
+                outcome,
+                subject,
+                reason,
+                result,
+                detail);
     }
 
     ActionView view() {
-        return new ActionView(id, doneAt, action, operator, transaction, branch, outcome, subject, reason);
+        ActionResult.Kind implied =
+                RECORDED_AHEAD.contains(action) ? ActionResult.Kind.UNKNOWN : ActionResult.Kind.DONE;
+        return new ActionView(
+                id,
+                doneAt,
+                action,
+                operator,
+                transaction,
+                branch,
+                outcome,
+                subject,
+                reason,
+                result == null ? implied.wireName() : result,
+                detail);
     }
 }

@@ -7,6 +7,7 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
@@ -23,14 +24,15 @@ final class PostgresHistoryStore implements HistoryStore {
             with given as (
                 select * from json_to_recordset(:rows::json) as given(id text, name text, status text, reason text,
                     "endedAt" timestamptz, participants text[], owner text, rank smallint,
-                    view json)
+                    view json, label text, "labelDigest" bigint)
             ), written as (
                 insert into history_transaction as known (id, name, status, reason, ended_at, participants, owner, rank,
-                    view)
-                select id, name, status, reason, "endedAt", participants, owner, rank, view from given order by id
+                    view, label, label_digest)
+                select id, name, status, reason, "endedAt", participants, owner, rank, view, label, "labelDigest"
+                from given order by id
                 on conflict (id) do update set name = excluded.name, status = excluded.status, reason = excluded.reason,
                     ended_at = excluded.ended_at, participants = excluded.participants, rank = excluded.rank,
-                    view = excluded.view, recorded_at = now()
+                    view = excluded.view, label = excluded.label, label_digest = excluded.label_digest, recorded_at = now()
                 where excluded.rank > known.rank
             )
             insert into history_feed as feed (cluster, written_until) values (:cluster, :until)
@@ -38,12 +40,13 @@ final class PostgresHistoryStore implements HistoryStore {
             """;
 
     private static final String WRITE_ACTIONS = """
-            insert into history_action
-                (id, done_at, action, operator, transaction_id, branch, outcome, subject, reason)
-            select id, "doneAt", action, operator, transaction, branch, outcome, subject, reason
+            insert into history_action as known
+                (id, done_at, action, operator, transaction_id, branch, outcome, subject, reason, result, detail)
+            select id, "doneAt", action, operator, transaction, branch, outcome, subject, reason, result, detail
             from json_to_recordset(:actions::json) as given(id text, "doneAt" timestamptz, action text, operator text,
-                transaction text, branch text, outcome text, subject text, reason text)
-            on conflict do nothing
+                transaction text, branch text, outcome text, subject text, reason text, result text, detail text)
+            on conflict (id) do update set result = excluded.result, detail = excluded.detail
+            where known.result = 'unknown'
             """;
 
     /** If two writers find the same gap, only one records it. A gap that begins inside another extends that one. */
@@ -136,8 +139,11 @@ final class PostgresHistoryStore implements HistoryStore {
     @Override
     public void record(List<OperatorAction> actions) {
         if (!actions.isEmpty()) {
+            // The statement rejects duplicate ids.
+            Map<String, OperatorAction> byId = new TreeMap<>();
+            actions.forEach(action -> byId.merge(action.id(), action, OperatorAction::mergedWith));
             database.sql(WRITE_ACTIONS)
-                    .param("actions", mapper.writeValueAsString(actions))
+                    .param("actions", mapper.writeValueAsString(byId.values()))
                     .update();
         }
     }

@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.history;
 
+import dev.concordat.coordinator.transaction.Label;
 import dev.concordat.coordinator.transaction.Status;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.ParticipantName;
@@ -22,4 +23,18 @@ record TransactionSearch(
         @Nullable AbortReason reason,
         @Nullable String reader,
         int limit,
-        @Nullable TransactionId after) {}
+        @Nullable TransactionId after,
+        @Nullable Label label) {
+
+    TransactionSearch(
+            TimeRange created,
+            @Nullable Status status,
+            @Nullable ParticipantName participant,
+            @Nullable String name,
+            @Nullable AbortReason reason,
+            @Nullable String reader,
+            int limit,
+            @Nullable TransactionId after) {
+        this(created, status, participant, name, reason, reader, limit, after, null);
+    }
+}

@@ -28,6 +28,7 @@ final class WhereClause {
         range = conditions();
         add("status = :status", "status", search.status(), Status::wireName);
         add("reason = :reason", "reason", search.reason(), AbortReason::wireName);
+        add("label_digest = :label::bigint", "label", search.label(), label -> Long.toString(label.digest()));
         add("name = :name", "name", search.name(), Function.identity());
         add("participants @> array[:participant::text]", "participant", search.participant(), ParticipantName::value);
         add("(owner is null or owner = :reader)", "reader", search.reader(), Function.identity());

@@ -69,7 +69,8 @@ final class CommandDecoder {
                 from.getSaga(),
                 from.hasTicketHash() ? from.getTicketHash() : null,
                 from.hasOrigin() ? decode(from.getOrigin()) : null,
-                from.hasHeartbeat() ? TurnCodec.decode(from.getHeartbeat()) : null);
+                from.hasHeartbeat() ? TurnCodec.decode(from.getHeartbeat()) : null,
+                from.hasLabel() ? from.getLabel() : null);
     }
 
     private static Command decode(CommandRecord.Enlist from) {
@@ -99,7 +100,8 @@ final class CommandDecoder {
                 from.hasOwner() ? ValueCodec.intern(from.getOwner()) : null,
                 from.hasOperator() ? from.getOperator() : null,
                 from.hasTrace() ? TraceParent.parse(from.getTrace()) : null,
-                from.hasOrigin() ? decode(from.getOrigin()) : null);
+                from.hasOrigin() ? decode(from.getOrigin()) : null,
+                from.hasByOperator() ? ActionCodec.decode(from.getByOperator()) : null);
     }
 
     private static Command decode(CommandRecord.AbortIfExpired from) {
@@ -114,7 +116,10 @@ final class CommandDecoder {
     }
 
     private static Origin decode(OriginRecord from) {
-        return new Origin(ValueCodec.intern(from.getInitiator()), ValueCodec.intern(from.getName()));
+        return new Origin(
+                ValueCodec.intern(from.getInitiator()),
+                ValueCodec.intern(from.getName()),
+                from.hasLabel() ? from.getLabel() : null);
     }
 
     private static Command decode(CommandRecord.Acknowledge from) {
@@ -146,7 +151,8 @@ final class CommandDecoder {
                 from.getOperator(),
                 from.getAction(),
                 from.hasSubject() ? from.getSubject() : null,
-                from.hasReason() ? from.getReason() : null);
+                from.hasReason() ? from.getReason() : null,
+                from.hasResult() ? ActionCodec.decode(from.getResult()) : null);
     }
 
     private static Command decode(CommandRecord.Resolve from) {

@@ -56,6 +56,7 @@ final class CommandEncoder {
                 .setTimeout(ValueCodec.encode(from.timeout()))
                 .setSaga(from.saga());
         Optional.ofNullable(from.name()).ifPresent(builder::setName);
+        Optional.ofNullable(from.label()).ifPresent(builder::setLabel);
         Optional.ofNullable(from.ticketHash()).ifPresent(builder::setTicketHash);
         Optional.ofNullable(from.heartbeat()).map(TurnCodec::encode).ifPresent(builder::setHeartbeat);
         Optional.ofNullable(from.origin()).map(CommandEncoder::encode).ifPresent(builder::setOrigin);
@@ -88,6 +89,7 @@ final class CommandEncoder {
                 .setTransaction(from.id().value())
                 .setReason(ValueCodec.encode(from.reason()))
                 .addAllBranches(encode(from.branches()));
+        Optional.ofNullable(from.byOperator()).map(ActionCodec::encode).ifPresent(builder::setByOperator);
         Optional.ofNullable(from.text()).ifPresent(builder::setText);
         Optional.ofNullable(from.origin()).map(CommandEncoder::encode).ifPresent(builder::setOrigin);
         Optional.ofNullable(from.owner()).ifPresent(builder::setOwner);
@@ -111,10 +113,10 @@ final class CommandEncoder {
     }
 
     private static OriginRecord encode(Origin from) {
-        return OriginRecord.newBuilder()
-                .setInitiator(from.initiator())
-                .setName(from.name())
-                .build();
+        OriginRecord.Builder builder =
+                OriginRecord.newBuilder().setInitiator(from.initiator()).setName(from.name());
+        Optional.ofNullable(from.label()).ifPresent(builder::setLabel);
+        return builder.build();
     }
 
     private static CommandRecord.Acknowledge encode(Command.Acknowledge from) {
@@ -152,6 +154,7 @@ final class CommandEncoder {
         CommandRecord.RecordAction.Builder builder = CommandRecord.RecordAction.newBuilder()
                 .setOperator(from.operator())
                 .setAction(from.action());
+        Optional.ofNullable(from.result()).map(ActionCodec::encode).ifPresent(builder::setResult);
         Optional.ofNullable(from.subject()).ifPresent(builder::setSubject);
         Optional.ofNullable(from.reason()).ifPresent(builder::setReason);
         return builder.build();

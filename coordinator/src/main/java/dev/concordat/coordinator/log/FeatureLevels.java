@@ -17,7 +17,7 @@ import dev.concordat.coordinator.transaction.Command;
  * the same formats, and changes the rules for locks and for the owner of a transaction. Level 8: sagas and documents.
  * Level 9: the turns of a saga, and the rewind of log time. Level 10: tickets and the reported calls of plain REST callers.
  * Level 11: the origin of a transaction, and a limit on the names in summaries.
- * Level 12: a turn of a saga can be cancelled alone.
+ * Level 12: a turn of a saga can be cancelled alone; labels, the names of steps, and recent operator actions.
  */
 public final class FeatureLevels {
 

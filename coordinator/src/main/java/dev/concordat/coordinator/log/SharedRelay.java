@@ -22,6 +22,7 @@ public final class SharedRelay {
         UNLISTED("#unlisted "),
         HEARTBEATS("#heartbeats "),
         LISTENERS("#listeners "),
+
         /** Must be last, because it has no prefix. */
         POLLS("");
 

@@ -15,6 +15,7 @@ import dev.concordat.coordinator.transaction.Instance;
 import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.coordinator.transaction.Outage;
 import dev.concordat.coordinator.transaction.Outline;
+import dev.concordat.coordinator.transaction.RecentActions;
 import dev.concordat.coordinator.transaction.SummaryBlock;
 import dev.concordat.protocol.ParticipantName;
 import java.io.IOException;
@@ -129,6 +130,8 @@ public final class SnapshotCodec {
                         return restore(header, transactions, summaries, instances, outages, nodes)
                                 .withRestoredLocks(locks.table())
                                 .withDocuments(documents)
+                                .withActions(new RecentActions(
+                                        ValueCodec.mapAll(header.getActionsList(), ActionCodec::decode)))
                                 .withClosed(ValueCodec.mapAll(header.getClosedList(), RewindCodec::decode));
                     }
                     case HEADER, KIND_NOT_SET -> throw ValueCodec.unknown("record in a snapshot");
@@ -149,6 +152,7 @@ public final class SnapshotCodec {
                 .setNowMillis(state.now().millis())
                 .setHorizonMillis(state.horizon().millis())
                 .setLostUntilMillis(state.table().lostUntil().millis())
+                .addAllActions(ValueCodec.mapAll(state.actions().all(), ActionCodec::encode))
                 .addAllClosed(ValueCodec.mapAll(state.closed(), RewindCodec::encode))
                 .build();
     }

@@ -19,6 +19,7 @@ import dev.concordat.coordinator.transaction.Committing;
 import dev.concordat.coordinator.transaction.DeliveryRecord;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.Header;
+import dev.concordat.coordinator.transaction.Label;
 import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.coordinator.transaction.Outline;
 import dev.concordat.coordinator.transaction.SummaryBlock;
@@ -48,7 +49,9 @@ final class TransactionDecoder {
                 from.hasTrace() ? TraceParent.parse(from.getTrace()) : null,
                 decode(from.getKind()),
                 from.getCalls(),
-                from.hasInitiator() ? ValueCodec.intern(from.getInitiator()) : null);
+                from.hasInitiator() ? ValueCodec.intern(from.getInitiator()) : null,
+                from.hasLabel() ? Label.of(from.getLabel()) : null,
+                from.hasOperatorAbort() ? ActionCodec.decode(from.getOperatorAbort()) : null);
         Branches branches = new Branches(ValueCodec.mapAll(from.getBranchesList(), TransactionDecoder::decode));
         Timeline timeline = new Timeline(ValueCodec.mapAll(from.getTimelineList(), TransactionDecoder::decode));
         return switch (from.getPhaseCase()) {
@@ -80,7 +83,8 @@ final class TransactionDecoder {
                 from.getKindsList().stream().mapToInt(Integer::intValue).toArray(),
                 from.getOutlinesList().stream()
                         .map(outline -> shared.computeIfAbsent(decode(outline), first -> first))
-                        .toList());
+                        .toList(),
+                from.getLabelsList().stream().mapToLong(Long::longValue).toArray());
     }
 
     private static Outline decode(OutlineRecord from) {
@@ -93,7 +97,8 @@ final class TransactionDecoder {
                         .toList()),
                 decode(from.getKind()),
                 from.getCalls(),
-                from.hasInitiator() ? ValueCodec.intern(from.getInitiator()) : null);
+                from.hasInitiator() ? ValueCodec.intern(from.getInitiator()) : null,
+                from.hasOperatorAbort() ? ActionCodec.decode(from.getOperatorAbort()) : null);
     }
 
     private static Active active(TransactionRecord.Active from, Header header, Branches branches, Timeline timeline) {

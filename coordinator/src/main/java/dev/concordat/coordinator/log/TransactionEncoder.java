@@ -18,6 +18,7 @@ import dev.concordat.coordinator.transaction.Committing;
 import dev.concordat.coordinator.transaction.DeliveryRecord;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.Header;
+import dev.concordat.coordinator.transaction.Label;
 import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.coordinator.transaction.Outline;
 import dev.concordat.coordinator.transaction.SummaryBlock;
@@ -69,6 +70,7 @@ final class TransactionEncoder {
         for (Outline outline : block.outlines()) {
             builder.addOutlines(encode(outline));
         }
+        block.labels().forEach(builder::addLabels);
         block.ids().forEach(builder::addIds);
         long[] times = block.times().toArray();
         for (int i = 0; i < times.length; i += 2) {
@@ -83,6 +85,7 @@ final class TransactionEncoder {
                 OutlineRecord.newBuilder().setKind(encode(outline.kind())).setCalls(outline.calls());
         Optional.ofNullable(outline.name()).ifPresent(builder::setName);
         Optional.ofNullable(outline.initiator()).ifPresent(builder::setInitiator);
+        Optional.ofNullable(outline.operatorAbort()).map(ActionCodec::encode).ifPresent(builder::setOperatorAbort);
         Optional.ofNullable(outline.owner()).ifPresent(builder::setOwner);
         Optional.ofNullable(outline.reason()).map(ValueCodec::encode).ifPresent(builder::setReason);
         outline.branches().all().forEach(branch -> builder.addBranches(encode(branch)));
@@ -94,6 +97,8 @@ final class TransactionEncoder {
         Optional.ofNullable(header.name()).ifPresent(builder::setName);
         Optional.ofNullable(header.initiator()).ifPresent(builder::setInitiator);
         Optional.ofNullable(header.deadline()).map(LogTime::millis).ifPresent(builder::setDeadlineMillis);
+        Optional.ofNullable(header.label()).map(Label::text).ifPresent(builder::setLabel);
+        Optional.ofNullable(header.operatorAbort()).map(ActionCodec::encode).ifPresent(builder::setOperatorAbort);
         Optional.ofNullable(header.owner()).ifPresent(builder::setOwner);
         Optional.ofNullable(header.trace()).map(Object::toString).ifPresent(builder::setTrace);
     }

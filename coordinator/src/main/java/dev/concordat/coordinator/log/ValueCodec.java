@@ -72,6 +72,7 @@ final class ValueCodec {
                 .setParticipant(spec.participant().value());
         Optional.ofNullable(spec.callback()).ifPresent(record::setCallback);
         Optional.ofNullable(spec.vote()).map(ValueCodec::encode).ifPresent(record::setVote);
+        Optional.ofNullable(spec.name()).ifPresent(record::setName);
         Optional.ofNullable(spec.instance()).ifPresent(record::setInstance);
         return record.build();
     }
@@ -83,7 +84,8 @@ final class ValueCodec {
                 spec.hasCallback() ? intern(spec.getCallback()) : null,
                 spec.hasVote() ? decode(spec.getVote()) : null,
                 spec.hasInstance() ? intern(spec.getInstance()) : null,
-                spec.getStep());
+                spec.getStep(),
+                spec.hasName() ? intern(spec.getName()) : null);
     }
 
     static ResolutionRecord encode(Resolution resolution) {

@@ -1,8 +1,9 @@
 package dev.concordat.coordinator.lra;
 
-import dev.concordat.coordinator.runtime.Coordinator;
+import dev.concordat.coordinator.action.OperatorActionLog;
+import dev.concordat.coordinator.action.Operators;
+import dev.concordat.coordinator.transaction.ActionResult;
 import dev.concordat.coordinator.transaction.Command;
-import dev.concordat.coordinator.web.auth.Callers;
 import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
@@ -17,26 +18,29 @@ import org.springframework.web.bind.annotation.RestController;
 final class LraOperatorController {
 
     private final LraStore store;
-    private final Coordinator coordinator;
+    private final OperatorActionLog actionLog;
 
-    LraOperatorController(LraStore store, Coordinator coordinator) {
+    LraOperatorController(LraStore store, OperatorActionLog actionLog) {
         this.store = store;
-        this.coordinator = coordinator;
+        this.actionLog = actionLog;
     }
 
     /** Deletes a failed LRA together with the rest of its tree, all of which must have ended. */
     @DeleteMapping("/{lra}")
     ResponseEntity<Void> delete(@PathVariable String lra, HttpServletRequest request) {
         String id = LraIds.parse(lra);
-        store.delete(id, tree -> {
-            if (!tree.lra(id).status().hasFailed()) {
-                throw LraException.wrongStatus(tree.lra(id), "delete");
-            }
-            if (!tree.root().status().hasEnded()) {
-                throw LraException.wrongStatus(tree.root(), "delete a nested LRA of");
-            }
-        });
-        return recorded("delete-lra", id, request);
+        return recorded(
+                "delete-lra",
+                id,
+                request,
+                () -> store.delete(id, tree -> {
+                    if (!tree.lra(id).status().hasFailed()) {
+                        throw LraException.wrongStatus(tree.lra(id), "delete");
+                    }
+                    if (!tree.root().status().hasEnded()) {
+                        throw LraException.wrongStatus(tree.root(), "delete a nested LRA of");
+                    }
+                }));
     }
 
     /** Stops the callbacks to a participant. It counts as failed unless it has completed or compensated. */
@@ -44,19 +48,29 @@ final class LraOperatorController {
     ResponseEntity<Void> abandon(
             @PathVariable String lra, @PathVariable String participant, HttpServletRequest request) {
         String id = LraIds.parse(lra);
-        store.update(id, tree -> {
-            if (tree.lra(id).isActive()) {
-                throw LraException.wrongStatus(tree.lra(id), "abandon a participant of");
-            }
-            Participant found = tree.participant(id, participant);
-            return tree.replace(found.with(
-                    found.progress().abandoned(found.isOutstanding(tree.lra(id).status()))));
-        });
-        return recorded("abandon-participant", id, request);
+        return recorded(
+                "abandon-participant",
+                id,
+                request,
+                () -> store.update(id, tree -> {
+                    if (tree.lra(id).isActive()) {
+                        throw LraException.wrongStatus(tree.lra(id), "abandon a participant of");
+                    }
+                    Participant found = tree.participant(id, participant);
+                    return tree.replace(found.with(found.progress()
+                            .abandoned(found.isOutstanding(tree.lra(id).status()))));
+                }));
     }
 
-    private ResponseEntity<Void> recorded(String action, String id, HttpServletRequest request) {
-        coordinator.record(new Command.RecordAction(Callers.of(request).name(), action, LraIds.topLevelOf(id), null));
+    private ResponseEntity<Void> recorded(String action, String id, HttpServletRequest request, Runnable change) {
+        Command.RecordAction recorded = Operators.action(request, action, LraIds.topLevelOf(id), null);
+        try {
+            change.run();
+        } catch (LraException refused) {
+            actionLog.record(recorded, ActionResult.Kind.REFUSED, refused.getMessage());
+            throw refused;
+        }
+        actionLog.record(recorded, ActionResult.Kind.DONE, null);
         return ResponseEntity.noContent().build();
     }
 }

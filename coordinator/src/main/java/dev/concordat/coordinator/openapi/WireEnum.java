@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.openapi;
 
 import dev.concordat.coordinator.runtime.CircuitState;
+import dev.concordat.coordinator.transaction.ActionResult;
 import dev.concordat.coordinator.transaction.BranchState;
 import dev.concordat.coordinator.transaction.Resolution.VerifiedOutcome;
 import dev.concordat.coordinator.transaction.Status;
@@ -35,8 +36,26 @@ record WireEnum(String name, List<String> values, List<String> fields) {
                     "TransactionStatus",
                     names(Status.values(), Status::wireName),
                     "TransactionView.status",
-                    "list.status",
                     "searchHistory.status"),
+            of(
+                    "ListedStatus",
+                    Stream.concat(names(Status.values(), Status::wireName).stream(), Stream.of(SagaView.SUSPENDED))
+                            .toList(),
+                    "list.status"),
+            of(
+                    "StepState",
+                    List.of(
+                            "started",
+                            "done",
+                            "failed",
+                            "confirming",
+                            "confirmed",
+                            "cancelling",
+                            "cancelled",
+                            BranchState.HAZARD.wireName(),
+                            BranchState.RESOLVED.wireName()),
+                    "BranchView.stepState"),
+            of("ActionResult", names(ActionResult.Kind.values(), ActionResult.Kind::wireName), "ActionView.result"),
             of("Decision", names(Decision.values()), "TransactionView.decision"),
             of("AbortReason", names(AbortReason.values()), "TransactionView.reason", "searchHistory.reason"),
             of("Vote", names(Vote.values()), "BranchView.vote"),

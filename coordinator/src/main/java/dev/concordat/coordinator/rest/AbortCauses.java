@@ -2,6 +2,7 @@ package dev.concordat.coordinator.rest;
 
 import dev.concordat.coordinator.transaction.Branch;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
+import dev.concordat.coordinator.transaction.OperatorAbort;
 import dev.concordat.coordinator.transaction.TransactionEvent;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.Vote;
@@ -21,6 +22,10 @@ final class AbortCauses {
     /** Returns one sentence for operators, which names the participant where the record does. */
     static String sentence(GlobalTransaction aborted, AbortReason reason) {
         String text = textOf(aborted, reason);
+        OperatorAbort abort = aborted.header().operatorAbort();
+        if (abort != null) {
+            return "aborted by " + abort.operator() + (text.isEmpty() ? "" : ": " + text);
+        }
         return switch (reason) {
             case REQUESTED -> text.isEmpty() ? "an abort was requested" : text;
             case VOTE_REFUSED -> refusal(refusingParticipants(aborted), text);

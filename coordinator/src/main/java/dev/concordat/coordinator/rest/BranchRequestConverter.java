@@ -39,13 +39,18 @@ final class BranchRequestConverter {
             throw Problem.INVALID_REQUEST.because("Branch " + branch.branch()
                     + " is a step, which commits immediately and cannot be held open: remove its instance.");
         }
+        if (!step && branch.name() != null) {
+            throw Problem.INVALID_REQUEST.because("Branch " + branch.branch()
+                    + " has a name, which only the enlistment of a step can have: remove the name.");
+        }
         return new BranchSpec(
                 new BranchId(branch.branch()),
                 new ParticipantName(branch.participant()),
                 callback == null ? null : requireAllowedUrl("The callback of branch " + branch.branch(), callback),
                 branch.vote() == null ? null : Vote.fromWire(branch.vote()),
                 branch.instance(),
-                step);
+                step,
+                branch.name());
     }
 
     /** Returns the URL if it is allowed, and otherwise throws a problem. */

@@ -107,7 +107,8 @@ final class InstanceBodyReaders implements BodyReaders {
                 fields.value("transaction", TransactionId::parse).value(),
                 fields.optionalValue("initiator", DisplayNames::of),
                 fields.optionalValue("name", DisplayNames::of),
-                holders);
+                holders,
+                DisplayNames.label(fields.optionalRawText("label")));
     }
 
     private static <T> @Nullable List<T> requireAtMost(int limit, String field, @Nullable List<T> items) {

@@ -1,10 +1,13 @@
 package dev.concordat.coordinator.rest;
 
+import dev.concordat.coordinator.action.OperatorActionLog;
+import dev.concordat.coordinator.action.Operators;
 import dev.concordat.coordinator.heartbeat.HeartbeatRelay;
 import dev.concordat.coordinator.runtime.LockService;
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Caller;
 import dev.concordat.coordinator.security.Role;
+import dev.concordat.coordinator.transaction.ActionResult;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.Header;
@@ -62,8 +65,10 @@ final class LockController {
     private final LockService locks;
     private final Identifiers identifiers;
     private final HeartbeatRelay heartbeats;
+    private final OperatorActionLog actionLog;
 
-    LockController(LockService locks, Identifiers identifiers, HeartbeatRelay heartbeats) {
+    LockController(LockService locks, Identifiers identifiers, HeartbeatRelay heartbeats, OperatorActionLog actionLog) {
+        this.actionLog = actionLog;
         this.heartbeats = heartbeats;
         this.locks = locks;
         this.identifiers = identifiers;
@@ -153,9 +158,27 @@ final class LockController {
         LockName lock = lockName(name);
         long current =
                 Identifiers.parse("the query parameter token", token == null ? "" : token, LockController::token);
-        Reply reply = locks.apply(new LockOperation.Release(
-                lock, current, principal(http), Requesters.of(http).operator()));
-        LockProblems.locksOrThrow(reply, views(http));
+        LockOperation.Release release = new LockOperation.Release(
+                lock, current, principal(http), Requesters.of(http).operator());
+        if (Operators.intervenes(http, null, true)) {
+            releaseAsOperator(release, http);
+        } else {
+            LockProblems.locksOrThrow(locks.apply(release), views(http));
+        }
+    }
+
+    private void releaseAsOperator(LockOperation.Release release, HttpServletRequest http) {
+        Lock held = locks.read().locks().find(release.name());
+        LockHolder.Timed holder = held != null && held.holder() instanceof LockHolder.Timed timed ? timed : null;
+        Command.RecordAction action =
+                Operators.action(http, "release-lock", release.name().value(), null);
+        actionLog.recordingFailure(action, () -> LockProblems.locksOrThrow(locks.apply(release), views(http)));
+        if (holder == null) {
+            actionLog.record(action, ActionResult.Kind.UNCHANGED, "The lock was free.");
+        } else if (holder.isModifiableBy(release.principal()) && Operators.intervenes(http, holder.owner(), true)) {
+            // The state machine records only the release of another principal's lock.
+            actionLog.record(action, ActionResult.Kind.DONE, null);
+        }
     }
 
     @GetMapping("/v1/locks/{name}")

@@ -1,8 +1,12 @@
 package dev.concordat.coordinator.rest;
 
+import dev.concordat.coordinator.action.OperatorActionLog;
 import dev.concordat.coordinator.runtime.Coordinator;
+import dev.concordat.coordinator.transaction.ActionResult;
 import dev.concordat.coordinator.transaction.Branch;
+import dev.concordat.coordinator.transaction.Command.RecordAction;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
+import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.coordinator.transaction.Resolution;
 import dev.concordat.coordinator.web.auth.Callers;
 import dev.concordat.coordinator.web.request.Identifiers;
@@ -35,8 +39,11 @@ final class OperatorController {
     private final Coordinator coordinator;
     private final Identifiers identifiers;
     private final ViewMapper viewMapper;
+    private final OperatorActionLog actionLog;
 
-    OperatorController(Coordinator coordinator, Identifiers identifiers, ViewMapper viewMapper) {
+    OperatorController(
+            Coordinator coordinator, Identifiers identifiers, ViewMapper viewMapper, OperatorActionLog actionLog) {
+        this.actionLog = actionLog;
         this.coordinator = coordinator;
         this.identifiers = identifiers;
         this.viewMapper = viewMapper;
@@ -50,7 +57,14 @@ final class OperatorController {
             @RequestBody(required = false) @Nullable NoContent body,
             HttpServletRequest request) {
         String operator = Callers.requireOperator(request).name();
-        return viewMapper.of(Rejections.transactionOrThrow(coordinator.retry(identifiers.transaction(id), operator)));
+        TransactionId transaction = identifiers.transaction(id);
+        RecordAction action = new RecordAction(operator, "retry", transaction.value(), null);
+        Reply.Accepted retried = actionLog.recordingFailure(
+                action, () -> Rejections.acceptedOrThrow(coordinator.retry(transaction, operator)));
+        if (!retried.changed()) {
+            actionLog.record(action, ActionResult.Kind.UNCHANGED, "There was nothing to deliver.");
+        }
+        return viewMapper.of(retried.transaction());
     }
 
     @PostMapping("/branches/{branch}/resolve")
@@ -73,8 +87,9 @@ final class OperatorController {
                         ? Resolution.VerifiedOutcome.COMMITTED
                         : Resolution.VerifiedOutcome.ABORTED;
         Resolution requested = new Resolution(outcome, body.reason(), operator);
-        GlobalTransaction resolved =
-                Rejections.transactionOrThrow(coordinator.resolve(transaction, branchId, requested));
+        RecordAction action = new RecordAction(operator, "resolve", transaction.value(), body.reason());
+        GlobalTransaction resolved = actionLog.recordingFailure(
+                action, () -> Rejections.transactionOrThrow(coordinator.resolve(transaction, branchId, requested)));
         Branch resolvedBranch = resolved.branches().find(branchId);
         // A later request with a different resolution gets the same response, but must not be logged as the resolver.
         if (resolvedBranch != null && requested.equals(resolvedBranch.resolution())) {
@@ -85,6 +100,8 @@ final class OperatorController {
                     .addKeyValue("operator", operator)
                     .addKeyValue("reason", body.reason())
                     .log("Branch resolved by operator");
+        } else {
+            actionLog.record(action, ActionResult.Kind.UNCHANGED, "Branch " + branchId + " was already resolved.");
         }
         return viewMapper.of(resolved);
     }

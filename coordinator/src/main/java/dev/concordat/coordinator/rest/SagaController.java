@@ -77,10 +77,15 @@ final class SagaController {
     }
 
     private Reply.Accepted apply(@Nullable TransactionId id, @Nullable SagaRequest body, HttpServletRequest http) {
-        SagaRequest request = body == null ? new SagaRequest(null, null) : body;
+        SagaRequest request = body == null ? new SagaRequest(null, null, null) : body;
         Duration timeout = Objects.requireNonNullElse(request.timeout(), defaultTimeout);
         return Rejections.acceptedOrThrow(coordinator.beginSaga(
-                id, request.name(), timeout, TurnController.heartbeatOf(http, coordinator), Requesters.of(http)));
+                id,
+                request.name(),
+                request.label(),
+                timeout,
+                TurnController.heartbeatOf(http, coordinator),
+                Requesters.of(http)));
     }
 
     private ResponseEntity<TransactionView> respond(HttpStatus status, GlobalTransaction saga) {

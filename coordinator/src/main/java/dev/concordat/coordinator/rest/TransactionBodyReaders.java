@@ -26,6 +26,7 @@ import dev.concordat.protocol.SuspendRequest;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.internal.CallCount;
+import dev.concordat.protocol.internal.DisplayNames;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -71,7 +72,13 @@ final class TransactionBodyReaders implements BodyReaders {
 
     private BeginRequest begin(JsonFields fields) {
         return new BeginRequest(
-                fields.optionalText("name", Texts.MAX_NAME), fields.optionalDuration("timeout", maxLifetime()));
+                fields.optionalText("name", Texts.MAX_NAME),
+                fields.optionalDuration("timeout", maxLifetime()),
+                label(fields));
+    }
+
+    private static @Nullable String label(JsonFields fields) {
+        return DisplayNames.label(fields.optionalText("label", DisplayNames.MAX_LENGTH));
     }
 
     private SagaRequest saga(JsonFields fields) {
@@ -79,7 +86,8 @@ final class TransactionBodyReaders implements BodyReaders {
                 fields.optionalText("name", Texts.MAX_NAME),
                 fields.optionalValue(
                         "timeout",
-                        text -> Durations.parse(text, sagaLimits.maxLifetime(), "concordat.max-saga-lifetime")));
+                        text -> Durations.parse(text, sagaLimits.maxLifetime(), "concordat.max-saga-lifetime")),
+                label(fields));
     }
 
     private SuspendRequest suspend(JsonFields fields) {
@@ -111,7 +119,8 @@ final class TransactionBodyReaders implements BodyReaders {
                 fields.optionalValue("vote", TransactionBodyReaders::vote),
                 fields.optionalRawText("callback"),
                 fields.optionalValue("instance", Identifiers::parseInstance),
-                fields.optionalValue("kind", TransactionBodyReaders::kind));
+                fields.optionalValue("kind", TransactionBodyReaders::kind),
+                DisplayNames.label(fields.optionalText("name", DisplayNames.MAX_LENGTH)));
     }
 
     private static BranchRequest listedBranch(JsonFields fields) {

@@ -70,6 +70,7 @@ final class TransactionController {
     private final DelayedDeliveries delayedDeliveries;
     private final ViewMapper viewMapper;
     private final ClusterId cluster;
+    private final Aborts aborts;
 
     TransactionController(
             Coordinator coordinator,
@@ -79,7 +80,9 @@ final class TransactionController {
             DeliveryWatch deliveryWatch,
             DelayedDeliveries delayedDeliveries,
             ViewMapper viewMapper,
-            ClusterId cluster) {
+            ClusterId cluster,
+            Aborts aborts) {
+        this.aborts = aborts;
         this.cluster = cluster;
         this.coordinator = coordinator;
         this.deliveryWatch = deliveryWatch;
@@ -105,7 +108,7 @@ final class TransactionController {
         Duration timeout = effectiveTimeout(request.timeout());
         String ticket = TicketContext.newTicket();
         GlobalTransaction transaction = Rejections.transactionOrThrow(
-                coordinator.beginWithTicket(request.name(), timeout, ticket, Requesters.of(http)));
+                coordinator.beginWithTicket(request.name(), request.label(), timeout, ticket, Requesters.of(http)));
         String context = new TicketContext(transaction.id(), cluster.value(), ticket).format();
         return ResponseEntity.created(URI.create("/v1/transactions/" + transaction.id()))
                 .body(new BegunView(viewMapper.of(transaction), context));
@@ -245,8 +248,8 @@ final class TransactionController {
             HttpServletRequest http) {
         TransactionId transaction = identifiers.transaction(id);
         AbortRequest request = body == null ? new AbortRequest(null, null) : body;
-        return viewMapper.of(Rejections.transactionOrThrow(coordinator.abort(
-                transaction, request.reason(), branchConverter.convert(request.branches()), Requesters.of(http))));
+        return viewMapper.of(
+                aborts.abort(transaction, request.reason(), branchConverter.convert(request.branches()), http));
     }
 
     private Duration effectiveTimeout(@Nullable Duration timeout) {

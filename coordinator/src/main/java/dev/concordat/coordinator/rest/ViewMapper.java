@@ -11,7 +11,9 @@ import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.Finished;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.Instance;
+import dev.concordat.coordinator.transaction.Label;
 import dev.concordat.coordinator.transaction.LogTime;
+import dev.concordat.coordinator.transaction.OperatorAbort;
 import dev.concordat.coordinator.transaction.TransactionEvent;
 import dev.concordat.coordinator.transaction.Turn;
 import dev.concordat.coordinator.transaction.Undelivered;
@@ -19,6 +21,7 @@ import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.BranchView;
 import dev.concordat.protocol.LeaseView;
+import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.SagaView;
 import dev.concordat.protocol.TimelineEvent;
 import dev.concordat.protocol.TraceParent;
@@ -55,6 +58,8 @@ public final class ViewMapper {
     public TransactionView of(GlobalTransaction transaction) {
         AbortReason reason = reasonOf(transaction);
         TraceParent trace = transaction.header().trace();
+        Label label = transaction.header().label();
+        OperatorAbort abort = transaction.header().operatorAbort();
         return new TransactionView(
                 transaction.id().value(),
                 transaction.header().name(),
@@ -75,7 +80,15 @@ public final class ViewMapper {
                 transaction.timeline().events().stream().map(ViewMapper::of).toList(),
                 transaction.timeline().isSummary() ? true : null,
                 trace == null ? null : trace.traceId(),
-                transaction.isSaga() ? true : null);
+                transaction.isSaga() ? true : null,
+                label == null ? null : label.text(),
+                transaction instanceof Active active ? instant(active.suspendedAt()) : null,
+                abort == null ? null : abort.operator(),
+                abort == null
+                        ? null
+                        : abort.participants().stream()
+                                .map(ParticipantName::value)
+                                .toList());
     }
 
     /** Returns the abort reason, or null unless the decision is to abort. */
@@ -103,7 +116,9 @@ public final class ViewMapper {
                 instant(branch.delivery().acknowledgedAt()),
                 branch.instance(),
                 branch.isStep() ? BranchRequest.STEP : null,
-                blocker == null ? null : blocker.id().value());
+                blocker == null ? null : blocker.id().value(),
+                branch.spec().name(),
+                branch.isStep() ? StepStates.of(transaction, branch) : null);
     }
 
     /**

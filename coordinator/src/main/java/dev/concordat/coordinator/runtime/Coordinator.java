@@ -8,6 +8,7 @@ import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.LogStart;
+import dev.concordat.coordinator.transaction.OperatorAbort;
 import dev.concordat.coordinator.transaction.Rejection;
 import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.coordinator.transaction.Resolution;
@@ -82,12 +83,13 @@ public final class Coordinator {
      * @throws RecentlyRestoredException if transactions cannot begin yet after a restore
      */
     public Reply begin(@Nullable String name, Duration timeout, Requester requester) {
-        return begin(ids.next(), name, timeout, false, null, null, requester);
+        return begin(ids.next(), name, null, timeout, false, null, null, requester);
     }
 
     /** Like {@link #begin}, and lets calls join with the ticket. */
-    public Reply beginWithTicket(@Nullable String name, Duration timeout, String ticket, Requester requester) {
-        return begin(ids.next(), name, timeout, false, TicketContext.hashOf(ticket), null, requester);
+    public Reply beginWithTicket(
+            @Nullable String name, @Nullable String label, Duration timeout, String ticket, Requester requester) {
+        return begin(ids.next(), name, label, timeout, false, TicketContext.hashOf(ticket), null, requester);
     }
 
     /**
@@ -98,15 +100,17 @@ public final class Coordinator {
     public Reply beginSaga(
             @Nullable TransactionId id,
             @Nullable String name,
+            @Nullable String label,
             Duration timeout,
             @Nullable HeartbeatTerms heartbeat,
             Requester requester) {
-        return begin(id == null ? ids.next() : id, name, timeout, true, null, heartbeat, requester);
+        return begin(id == null ? ids.next() : id, name, label, timeout, true, null, heartbeat, requester);
     }
 
     private Reply begin(
             TransactionId id,
             @Nullable String name,
+            @Nullable String label,
             Duration timeout,
             boolean saga,
             @Nullable String ticketHash,
@@ -119,7 +123,7 @@ public final class Coordinator {
                     log.applied().table().lostUntil().instant());
         }
         return log.apply(new Command.Begin(
-                id, name, timeout, requester.principal(), saga, ticketHash, requester.origin(), heartbeat));
+                id, name, timeout, requester.principal(), saga, ticketHash, requester.origin(), heartbeat, label));
     }
 
     /** Adds a branch, or a vote to a branch. */
@@ -244,6 +248,16 @@ public final class Coordinator {
      * @param text the caller's reason, for the timeline
      */
     public Reply abort(TransactionId id, @Nullable String text, List<BranchSpec> branches, Requester requester) {
+        return abort(id, text, branches, requester, null);
+    }
+
+    /** Like {@link #abort(TransactionId, String, List, Requester)}, and records an operator's action if there is one. */
+    public Reply abort(
+            TransactionId id,
+            @Nullable String text,
+            List<BranchSpec> branches,
+            Requester requester,
+            @Nullable OperatorAbort byOperator) {
         transactionAdmission.admitAbort(id, log.applied());
         if (branches.isEmpty()
                 && LogStart.isPrecededBy(log.applied(), id)
@@ -262,7 +276,8 @@ public final class Coordinator {
                 requester.operator() == null ? requester.principal() : null,
                 requester.operator(),
                 requester.trace(),
-                requester.origin() == null ? origins.of(id) : requester.origin()));
+                requester.origin() == null ? origins.of(id) : requester.origin(),
+                byOperator));
     }
 
     /** A starter begins its text with its own reason. The timeline already has that one. */

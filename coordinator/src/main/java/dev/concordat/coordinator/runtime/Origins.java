@@ -31,7 +31,11 @@ public final class Origins {
         for (OpenReport.OpenTransaction open : report.transactions()) {
             Origin origin = Origin.of(open.initiator(), open.name());
             if (origin != null) {
-                reported.putLast(TransactionId.parse(open.transaction()), origin);
+                TransactionId id = TransactionId.parse(open.transaction());
+                Origin earlier = reported.get(id);
+                // The reports of called services have no label.
+                reported.putLast(
+                        id, origin.withLabel(open.label() == null && earlier != null ? earlier.label() : open.label()));
             }
             if (reported.size() > CAPACITY) {
                 reported.pollFirstEntry();

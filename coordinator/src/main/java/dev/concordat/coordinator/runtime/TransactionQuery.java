@@ -1,9 +1,12 @@
 package dev.concordat.coordinator.runtime;
 
+import dev.concordat.coordinator.transaction.Active;
 import dev.concordat.coordinator.transaction.Branches;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
+import dev.concordat.coordinator.transaction.Label;
 import dev.concordat.coordinator.transaction.LogTime;
+import dev.concordat.coordinator.transaction.OperatorAbort;
 import dev.concordat.coordinator.transaction.Status;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -21,6 +24,7 @@ import org.pcollections.TreePMap;
  * @param olderThan the minimum time since creation
  * @param limit the page size, 1 to {@value #MAX_LIMIT}
  * @param after the last transaction of the previous page
+ * @param onlySuspended whether to find only suspended sagas
  */
 public record TransactionQuery(
         @Nullable Status status,
@@ -28,7 +32,9 @@ public record TransactionQuery(
         @Nullable String name,
         @Nullable Duration olderThan,
         int limit,
-        @Nullable TransactionId after) {
+        @Nullable TransactionId after,
+        @Nullable Label label,
+        boolean onlySuspended) {
 
     public static final int MAX_LIMIT = 500;
     public static final int DEFAULT_LIMIT = 50;
@@ -37,6 +43,16 @@ public record TransactionQuery(
         if (limit < 1 || limit > MAX_LIMIT) {
             throw new IllegalArgumentException("limit must be 1 to " + MAX_LIMIT);
         }
+    }
+
+    public TransactionQuery(
+            @Nullable Status status,
+            @Nullable ParticipantName participant,
+            @Nullable String name,
+            @Nullable Duration olderThan,
+            int limit,
+            @Nullable TransactionId after) {
+        this(status, participant, name, olderThan, limit, after, null, false);
     }
 
     /**
@@ -56,7 +72,10 @@ public record TransactionQuery(
                 .newestSummaries(
                         after,
                         createdUntil,
-                        outline -> matches(outline.status(), outline.name(), outline.branches()),
+                        outline -> !onlySuspended
+                                && matches(
+                                        outline.status(), outline.name(), outline.branches(), outline.operatorAbort()),
+                        label,
                         limit + 1));
         found.sort(Comparator.comparing(GlobalTransaction::id).reversed());
         List<GlobalTransaction> items = List.copyOf(found.subList(0, Math.min(limit, found.size())));
@@ -69,15 +88,24 @@ public record TransactionQuery(
         return remaining.descendingMap().values().stream()
                 .filter(transaction -> transaction.id().createdAtMillis() <= createdUntil.millis())
                 .filter(transaction ->
-                        matches(transaction.status(), transaction.header().name(), transaction.branches()))
+                        label == null || label.matches(transaction.header().label()))
+                .filter(transaction ->
+                        !onlySuspended || (transaction instanceof Active active && active.suspendedAt() != null))
+                .filter(transaction -> matches(
+                        transaction.status(),
+                        transaction.header().name(),
+                        transaction.branches(),
+                        transaction.header().operatorAbort()))
                 .limit(limit + 1L)
                 .toList();
     }
 
-    private boolean matches(Status actualStatus, @Nullable String actualName, Branches branches) {
+    private boolean matches(
+            Status actualStatus, @Nullable String actualName, Branches branches, @Nullable OperatorAbort abort) {
         return (status == null || actualStatus == status)
                 && (name == null || name.equals(actualName))
                 && (participant == null
+                        || (abort != null && abort.participants().contains(participant))
                         || branches.all().stream()
                                 .anyMatch(branch -> branch.participant().equals(participant)));
     }

@@ -4,6 +4,7 @@ import dev.concordat.coordinator.transaction.Branch;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
+import dev.concordat.coordinator.transaction.Label;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Outcome;
 import dev.concordat.protocol.ParticipantName;
@@ -17,6 +18,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -68,6 +70,7 @@ public final class UndecidedBranches {
      * @param initiator the service that began it, if an instance has reported that
      * @param name its name, as reported or as given at the begin. A starter's default is the name of the method
      * @param holders the instances that hold it open, each as {@code participant/instance}
+     * @param label its business key, if it has one
      */
     public record UndecidedTransaction(
             String transaction,
@@ -76,7 +79,8 @@ public final class UndecidedBranches {
             List<UndecidedBranch> branches,
             @Nullable String initiator,
             @Nullable String name,
-            List<String> holders) {}
+            List<String> holders,
+            @Nullable String label) {}
 
     /** A branch that is open or prepared. The participant is absent if the inquiry did not name it. */
     public record UndecidedBranch(String branch, @Nullable String participant) {}
@@ -169,6 +173,23 @@ public final class UndecidedBranches {
         return current(state.get()).stream().map(Key::transaction).min(Comparator.naturalOrder());
     }
 
+    /** Returns the participants that inquire about the transaction, or are reported to hold it open. */
+    public List<ParticipantName> participantsOf(TransactionId id) {
+        Stream<String> inquirers = current(state.get()).stream()
+                .filter(key -> key.transaction().equals(id))
+                .map(Key::participant)
+                .filter(Objects::nonNull)
+                .map(ParticipantName::value);
+        return Stream.concat(
+                        inquirers,
+                        reported().getOrDefault(id, List.of()).stream()
+                                .flatMap(open -> open.holders().stream())
+                                .map(holder -> holder.replaceFirst("/.*", ""))
+                                .filter(ParticipantName::isWellFormed))
+                .map(ParticipantName::new)
+                .toList();
+    }
+
     /** Whether a participant inquires about a branch of the transaction. */
     boolean isInquired(TransactionId id) {
         return current(state.get()).stream().anyMatch(key -> key.transaction().equals(id));
@@ -197,6 +218,7 @@ public final class UndecidedBranches {
                 reported.stream().filter(open -> open.name() != null).findFirst();
         String absent = applied.isLost(id) ? "lost" : "unknown";
         GlobalTransaction logged = applied.table().find(id);
+        Label labelAtBegin = logged == null ? null : logged.header().label();
         String nameAtBegin = logged == null ? null : logged.header().name();
         return new UndecidedTransaction(
                 id.value(),
@@ -217,6 +239,11 @@ public final class UndecidedBranches {
                         .distinct()
                         .sorted()
                         .limit(OpenReport.MAX_HOLDERS)
-                        .toList());
+                        .toList(),
+                reported.stream()
+                        .map(OpenReport.OpenTransaction::label)
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(labelAtBegin == null ? null : labelAtBegin.text()));
     }
 }

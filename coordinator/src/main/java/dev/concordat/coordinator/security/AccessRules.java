@@ -60,8 +60,8 @@ public final class AccessRules {
         }
         if (!requiresAuthentication()) {
             return operatorToken == null
-                    ? Caller.unnamedOperator("anyone", address)
-                    : Caller.unnamed("anyone", address);
+                    ? Caller.unnamedOperator(Caller.ANYONE, address)
+                    : Caller.unnamed(Caller.ANYONE, address);
         }
         if (matches(token, presented)) {
             return Caller.unnamed("caller", address);

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record Caller(@Nullable String principal, String name, Set<Role> roles) {
 
+    static final String ANYONE = "anyone";
+
     private static final Set<Role> ALL = Set.of(Role.values());
     private static final Set<Role> ALL_BUT_OPERATOR = Set.copyOf(EnumSet.complementOf(EnumSet.of(Role.OPERATOR)));
 
@@ -65,6 +67,11 @@ public record Caller(@Nullable String principal, String name, Set<Role> roles) {
     public boolean mayActAs(String participant) {
         return isOperator()
                 || (roles.contains(Role.PARTICIPANT) && (principal == null || principal.equals(participant)));
+    }
+
+    /** Whether the caller has presented no credential. */
+    public boolean isAnyone() {
+        return principal == null && name.startsWith(ANYONE);
     }
 
     public boolean isOperator() {

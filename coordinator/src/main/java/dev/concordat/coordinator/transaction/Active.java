@@ -59,6 +59,11 @@ public record Active(
         return storedTurn == null ? TurnMarkers.turnOf(this) : storedTurn;
     }
 
+    /** Returns since when this saga is suspended; null while a request runs in it, and for other transactions. */
+    public @Nullable LogTime suspendedAt() {
+        return isSaga() && turn().suspended() ? turn().since() : null;
+    }
+
     Active with(Turn turn) {
         return new Active(header, branches, timeline, turn, calls);
     }
@@ -162,6 +167,13 @@ public record Active(
     /** Adds the origin of the deciding request, except to a saga, which another service may have resumed. */
     Active withOrigin(@Nullable Origin origin) {
         return origin == null || isSaga() ? this : with(header.withOrigin(origin));
+    }
+
+    Active withAbort(@Nullable OperatorAbort abort, Branches merged) {
+        return abort == null
+                ? this
+                : with(header.withAbort(
+                        abort, merged.all().stream().map(Branch::spec).toList()));
     }
 
     Decided abort(AbortReason reason, @Nullable String text, Branches merged, LogTime now) {

@@ -130,7 +130,7 @@ public record Branch(
     }
 
     Branch withoutVote() {
-        BranchSpec unvoted = new BranchSpec(id(), participant(), callback(), null, instance(), isStep());
+        BranchSpec unvoted = new BranchSpec(id(), participant(), callback(), null, instance(), isStep(), spec.name());
         return new Branch(unvoted, state, delivery, resolution);
     }
 

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param instance the instance that holds the local transaction open and alone can prepare it, or null if any instance
  *     can. A held branch has no callback URL of its own
  * @param step whether it is a step of a saga
+ * @param name the name under which operators see a step
  */
 public record BranchSpec(
         BranchId branch,
@@ -22,12 +23,24 @@ public record BranchSpec(
         @Nullable String callback,
         @Nullable Vote vote,
         @Nullable String instance,
-        boolean step) {
+        boolean step,
+        @Nullable String name) {
 
     public BranchSpec {
         if (callback != null && instance != null) {
             throw new IllegalArgumentException("I16: a branch held by an instance has no callback of its own");
         }
+    }
+
+    /** Creates a branch without a name. */
+    public BranchSpec(
+            BranchId branch,
+            ParticipantName participant,
+            @Nullable String callback,
+            @Nullable Vote vote,
+            @Nullable String instance,
+            boolean step) {
+        this(branch, participant, callback, vote, instance, step, null);
     }
 
     /** Creates a branch that is not held: any instance of its participant, or its own callback URL, can handle it. */
@@ -36,7 +49,11 @@ public record BranchSpec(
     }
 
     public BranchSpec withVote(Vote newVote) {
-        return new BranchSpec(branch, participant, callback, newVote, instance, step);
+        return new BranchSpec(branch, participant, callback, newVote, instance, step, name);
+    }
+
+    public BranchSpec named(@Nullable String newName) {
+        return new BranchSpec(branch, participant, callback, vote, instance, step, newName);
     }
 
     /** Returns the first id that the list uses for two different branches, or null. */

@@ -28,6 +28,9 @@ public record ClusterNodes(int level, TreePMap<String, ClusterNode> nodes) {
      */
     static final int REVISED_LOCKS_LEVEL = 7;
 
+    /** The level from which the log has labels, the names of steps, and operator actions with their results. */
+    public static final int LABELS_LEVEL = 12;
+
     /** Maximum number of nodes, far above the size of a real cluster. */
     static final int MAX_NODES = 256;
 
@@ -58,6 +61,11 @@ public record ClusterNodes(int level, TreePMap<String, ClusterNode> nodes) {
 
     boolean hasRevisedLocks() {
         return level >= REVISED_LOCKS_LEVEL;
+    }
+
+    /** Whether {@link #LABELS_LEVEL} is active. */
+    public boolean hasLabels() {
+        return level >= LABELS_LEVEL;
     }
 
     boolean hasCapacityFor(String node) {

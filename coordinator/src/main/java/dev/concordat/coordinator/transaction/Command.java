@@ -36,6 +36,7 @@ public sealed interface Command {
      * @param ticketHash the SHA-256 of the ticket with which calls may join, or null if there is none
      * @param origin here and below, where the transaction began, or null if that is unknown. Its name is used if there is no other
      * @param heartbeat the terms of a saga's first turn, or null if it sends no heartbeats
+     * @param label the business key, which takes precedence over that of the origin
      */
     record Begin(
             TransactionId id,
@@ -45,8 +46,21 @@ public sealed interface Command {
             boolean saga,
             @Nullable String ticketHash,
             @Nullable Origin origin,
-            @Nullable HeartbeatTerms heartbeat)
+            @Nullable HeartbeatTerms heartbeat,
+            @Nullable String label)
             implements OfTransaction {
+
+        public Begin(
+                TransactionId id,
+                @Nullable String name,
+                Duration timeout,
+                @Nullable String owner,
+                boolean saga,
+                @Nullable String ticketHash,
+                @Nullable Origin origin,
+                @Nullable HeartbeatTerms heartbeat) {
+            this(id, name, timeout, owner, saga, ticketHash, origin, heartbeat, null);
+        }
 
         public Begin(
                 TransactionId id,
@@ -66,7 +80,7 @@ public sealed interface Command {
                 @Nullable String owner,
                 boolean saga,
                 @Nullable String ticketHash) {
-            this(id, name, timeout, owner, saga, ticketHash, null);
+            this(id, name, timeout, owner, saga, ticketHash, null, null);
         }
 
         public Begin(TransactionId id, @Nullable String name, Duration timeout, @Nullable String owner, boolean saga) {
@@ -78,7 +92,11 @@ public sealed interface Command {
         }
 
         public Begin withOrigin(@Nullable Origin newOrigin) {
-            return new Begin(id, name, timeout, owner, saga, ticketHash, newOrigin, heartbeat);
+            return new Begin(id, name, timeout, owner, saga, ticketHash, newOrigin, heartbeat, label);
+        }
+
+        public Begin withLabel(@Nullable String newLabel) {
+            return new Begin(id, name, timeout, owner, saga, ticketHash, origin, heartbeat, newLabel);
         }
     }
 
@@ -211,6 +229,10 @@ public sealed interface Command {
             this(id, branches, null, null, null);
         }
 
+        public DecideCommit withOrigin(@Nullable Origin newOrigin) {
+            return new DecideCommit(id, branches, owner, operator, trace, calls, newOrigin);
+        }
+
         public DecideCommit {
             branches = List.copyOf(branches);
             for (BranchSpec branch : branches) {
@@ -226,6 +248,7 @@ public sealed interface Command {
      *
      * @param text the caller's reason, for the timeline
      * @param operator as in {@link DecideCommit}, which also describes the trace
+     * @param byOperator present if this is an operator's action, and not an application's abort of its own transaction
      */
     record DecideAbort(
             TransactionId id,
@@ -235,7 +258,8 @@ public sealed interface Command {
             @Nullable String owner,
             @Nullable String operator,
             @Nullable TraceParent trace,
-            @Nullable Origin origin)
+            @Nullable Origin origin,
+            @Nullable OperatorAbort byOperator)
             implements OfTransaction {
 
         public DecideAbort(
@@ -246,7 +270,19 @@ public sealed interface Command {
                 @Nullable String owner,
                 @Nullable String operator,
                 @Nullable TraceParent trace) {
-            this(id, reason, text, branches, owner, operator, trace, null);
+            this(id, reason, text, branches, owner, operator, trace, null, null);
+        }
+
+        public DecideAbort(
+                TransactionId id,
+                AbortReason reason,
+                @Nullable String text,
+                List<BranchSpec> branches,
+                @Nullable String owner,
+                @Nullable String operator,
+                @Nullable TraceParent trace,
+                @Nullable Origin origin) {
+            this(id, reason, text, branches, owner, operator, trace, origin, null);
         }
 
         public DecideAbort(TransactionId id, AbortReason reason, @Nullable String text, List<BranchSpec> branches) {
@@ -258,7 +294,11 @@ public sealed interface Command {
         }
 
         public DecideAbort withOrigin(@Nullable Origin newOrigin) {
-            return new DecideAbort(id, reason, text, branches, owner, operator, trace, newOrigin);
+            return new DecideAbort(id, reason, text, branches, owner, operator, trace, newOrigin, byOperator);
+        }
+
+        public DecideAbort by(@Nullable OperatorAbort abort) {
+            return new DecideAbort(id, reason, text, branches, owner, operator, trace, origin, abort);
         }
     }
 
@@ -350,17 +390,31 @@ public sealed interface Command {
     }
 
     /**
-     * Records an operator action that has no command of its own, such as a change to the cluster. Has no other effect.
+     * Records an operator action that has no command of its own, such as a change to the cluster, or the refusal of any action.
      *
      * @param action the kind of action, as one word or two hyphenated words
      * @param subject the affected node or transaction, or null for the whole cluster
      * @param reason the reason that the operator gave
+     * @param result null for an action that the state machine has applied itself, and below feature level 12
      */
     record RecordAction(
             String operator,
             String action,
             @Nullable String subject,
-            @Nullable String reason) implements Command, OfOperator {}
+            @Nullable String reason,
+            @Nullable ActionResult result)
+            implements Command, OfOperator {
+
+        public static final String REMOVE_MEMBER = "remove-member";
+
+        public RecordAction(String operator, String action, @Nullable String subject, @Nullable String reason) {
+            this(operator, action, subject, reason, null);
+        }
+
+        public RecordAction with(@Nullable ActionResult newResult) {
+            return new RecordAction(operator, action, subject, reason, newResult);
+        }
+    }
 
     /**
      * An operation on locks.

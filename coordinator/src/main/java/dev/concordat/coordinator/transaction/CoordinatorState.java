@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param locks the locks and their waiters
  * @param documents the state of features that have no rules in the state machine
  * @param closed unknown ids created in these periods count as forgotten too
+ * @param actions the latest operator actions
  */
 public record CoordinatorState(
         Policy policy,
@@ -33,7 +34,8 @@ public record CoordinatorState(
         ClusterNodes nodes,
         LockTable locks,
         DocumentTable documents,
-        List<ClosedPeriod> closed) {
+        List<ClosedPeriod> closed,
+        RecentActions actions) {
 
     public CoordinatorState {
         if (now.isBefore(horizon)) {
@@ -51,7 +53,8 @@ public record CoordinatorState(
                 ClusterNodes.NONE,
                 LockTable.UNUSED,
                 DocumentTable.EMPTY,
-                List.of());
+                List.of(),
+                RecentActions.NONE);
     }
 
     /** Rebuilds the state from the contents of a snapshot, except for its locks and documents. */
@@ -75,7 +78,16 @@ public record CoordinatorState(
             directory = directory.with(outage.getKey(), outage.getValue());
         }
         return new CoordinatorState(
-                policy, now, horizon, table, directory, nodes, LockTable.UNUSED, DocumentTable.EMPTY, List.of());
+                policy,
+                now,
+                horizon,
+                table,
+                directory,
+                nodes,
+                LockTable.UNUSED,
+                DocumentTable.EMPTY,
+                List.of(),
+                RecentActions.NONE);
     }
 
     /**
@@ -168,15 +180,16 @@ public record CoordinatorState(
 
     private CoordinatorState with(Policy newPolicy, LogTime newTime) {
         LogTime newHorizon = LogTime.max(horizon, newTime.minus(newPolicy.maxLifetime()));
-        return new CoordinatorState(newPolicy, newTime, newHorizon, table, directory, nodes, locks, documents, closed);
+        return new CoordinatorState(
+                newPolicy, newTime, newHorizon, table, directory, nodes, locks, documents, closed, actions);
     }
 
     CoordinatorState withDirectory(InstanceDirectory changed) {
-        return new CoordinatorState(policy, now, horizon, table, changed, nodes, locks, documents, closed);
+        return new CoordinatorState(policy, now, horizon, table, changed, nodes, locks, documents, closed, actions);
     }
 
     CoordinatorState withNodes(ClusterNodes changed) {
-        return new CoordinatorState(policy, now, horizon, table, directory, changed, locks, documents, closed);
+        return new CoordinatorState(policy, now, horizon, table, directory, changed, locks, documents, closed, actions);
     }
 
     /** Adds the locks of a snapshot or a backup. */
@@ -185,20 +198,24 @@ public record CoordinatorState(
     }
 
     public CoordinatorState withLocks(LockTable changed) {
-        return new CoordinatorState(policy, now, horizon, table, directory, nodes, changed, documents, closed);
+        return new CoordinatorState(policy, now, horizon, table, directory, nodes, changed, documents, closed, actions);
     }
 
     public CoordinatorState withDocuments(DocumentTable changed) {
-        return new CoordinatorState(policy, now, horizon, table, directory, nodes, locks, changed, closed);
+        return new CoordinatorState(policy, now, horizon, table, directory, nodes, locks, changed, closed, actions);
     }
 
     /** Adds the closed periods of a snapshot. */
     public CoordinatorState withClosed(List<ClosedPeriod> periods) {
-        return new CoordinatorState(policy, now, horizon, table, directory, nodes, locks, documents, periods);
+        return new CoordinatorState(policy, now, horizon, table, directory, nodes, locks, documents, periods, actions);
+    }
+
+    public CoordinatorState withActions(RecentActions changed) {
+        return new CoordinatorState(policy, now, horizon, table, directory, nodes, locks, documents, closed, changed);
     }
 
     CoordinatorState withTable(TransactionTable changed) {
-        return new CoordinatorState(policy, now, horizon, changed, directory, nodes, locks, documents, closed);
+        return new CoordinatorState(policy, now, horizon, changed, directory, nodes, locks, documents, closed, actions);
     }
 
     @Nullable

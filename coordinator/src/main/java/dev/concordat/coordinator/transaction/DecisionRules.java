@@ -46,8 +46,8 @@ final class DecisionRules {
                         command);
             case Committing committing -> repeatCommit(state, committing, command);
             case Committed committed -> repeatCommit(state, committed, command);
-            case Aborting aborting -> repeatAbort(state, aborting, command.origin());
-            case Aborted aborted -> repeatAbort(state, aborted, command.origin());
+            case Aborting aborting -> repeatAbort(state, aborting, command.origin(), command.branches());
+            case Aborted aborted -> repeatAbort(state, aborted, command.origin(), command.branches());
         };
     }
 
@@ -145,7 +145,7 @@ final class DecisionRules {
     }
 
     static Transition abort(CoordinatorState state, Command.DecideAbort command) {
-        return OperatorRules.withOperatorAudit(command.operator(), "abort", command.text(), decide(state, command));
+        return OperatorRules.withAbortAudit(command, decide(state, command));
     }
 
     private static Transition decide(CoordinatorState state, Command.DecideAbort command) {
@@ -173,20 +173,24 @@ final class DecisionRules {
                                 withOwnerIfAbsent(state, active, command.owner())
                                         .withTrace(command.trace())
                                         .withOrigin(command.origin())
+                                        .withAbort(command.byOperator(), merged)
                                         .abort(command.reason(), command.text(), merged, state.now())));
             case Committing committing -> state.rejected(new Rejection.AlreadyCommitted(committing));
             case Committed committed -> state.rejected(new Rejection.AlreadyCommitted(committed));
-            case Aborting aborting -> repeatAbort(state, aborting, command.origin());
-            case Aborted aborted -> repeatAbort(state, aborted, command.origin());
+            case Aborting aborting -> repeatAbort(state, aborting, command.origin(), command.branches());
+            case Aborted aborted -> repeatAbort(state, aborted, command.origin(), command.branches());
         };
     }
 
     /**
      * Returns the existing abort, and adds the origin if it has none: the coordinators abort a deadlock's victim, for example,
-     * before its initiator has sent any request. A summary never changes (I17).
+     * before its initiator has sent any request. Likewise, an operator's abort gains the participants that the initiator lists. A
+     * summary never changes (I17).
      */
-    private static Transition repeatAbort(CoordinatorState state, Decided abort, @Nullable Origin origin) {
-        Header header = abort.header().withOrigin(origin);
+    private static Transition repeatAbort(
+            CoordinatorState state, Decided abort, @Nullable Origin origin, List<BranchSpec> listed) {
+        Header header =
+                abort.header().withOrigin(origin).withAbort(abort.header().operatorAbort(), listed);
         if (header.equals(abort.header()) || abort.isSaga() || abort.timeline().isSummary()) {
             return state.unchanged(abort);
         }
@@ -219,7 +223,8 @@ final class DecisionRules {
         return withMergedBranches(state, command.id(), Branches.NONE, command.branches(), merged -> {
             Header header = Header.withoutBegin(command.id(), command.owner())
                     .withTrace(command.trace())
-                    .withOrigin(command.origin());
+                    .withOrigin(command.origin())
+                    .withAbort(command.byOperator(), command.branches());
             return storeDecision(
                     state,
                     Aborting.decide(header, command.reason(), command.text(), merged, Timeline.EMPTY, state.now()));

@@ -32,7 +32,8 @@ final class EnlistmentRules {
         Header header = command.saga()
                 ? new Header(command.id(), command.name(), requested, command.owner(), null, sagaKind, 0)
                 : new Header(command.id(), command.name(), LogTime.min(latest, requested), command.owner());
-        Active begun = Active.begin(header.withOrigin(command.origin()), command.ticketHash(), state.now());
+        Active begun = Active.begin(
+                header.withLabel(command.label()).withOrigin(command.origin()), command.ticketHash(), state.now());
         return state.stored(
                 command.heartbeat() == null ? begun : begun.with(begun.turn().with(command.heartbeat(), null)),
                 List.of());

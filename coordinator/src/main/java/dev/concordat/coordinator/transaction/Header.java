@@ -3,6 +3,7 @@ package dev.concordat.coordinator.transaction;
 import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.Origin;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param kind whether it is a saga
  * @param calls the number of a plain REST caller's calls that its commit contains; zero unless it is committed
  * @param initiator the service that began it, or null if that is unknown
+ * @param label its business key
+ * @param operatorAbort null unless an operator has aborted it
  */
 public record Header(
         TransactionId id,
@@ -24,7 +27,9 @@ public record Header(
         @Nullable TraceParent trace,
         TransactionKind kind,
         int calls,
-        @Nullable String initiator) {
+        @Nullable String initiator,
+        @Nullable Label label,
+        @Nullable OperatorAbort operatorAbort) {
 
     /**
      * The owner value in the command of an anonymous caller, which shares its token with others or needs none. Such a
@@ -45,7 +50,7 @@ public record Header(
             @Nullable TraceParent trace,
             TransactionKind kind,
             int calls) {
-        this(id, name, deadline, owner, trace, kind, calls, null);
+        this(id, name, deadline, owner, trace, kind, calls, null, null, null);
     }
 
     /** Creates the header of an ordinary, undecided transaction. */
@@ -58,24 +63,31 @@ public record Header(
     }
 
     Header withTrace(@Nullable TraceParent newTrace) {
-        return newTrace == null ? this : new Header(id, name, deadline, owner, newTrace, kind, calls, initiator);
+        return newTrace == null
+                ? this
+                : new Header(id, name, deadline, owner, newTrace, kind, calls, initiator, label, operatorAbort);
     }
 
     Header withDeadline(LogTime newDeadline) {
-        return new Header(id, name, newDeadline, owner, trace, kind, calls, initiator);
+        return new Header(id, name, newDeadline, owner, trace, kind, calls, initiator, label, operatorAbort);
     }
 
     Header withCalls(int committed) {
-        return committed == calls ? this : new Header(id, name, deadline, owner, trace, kind, committed, initiator);
+        return committed == calls
+                ? this
+                : new Header(id, name, deadline, owner, trace, kind, committed, initiator, label, operatorAbort);
     }
 
     Header withOwner(@Nullable String newOwner) {
-        return new Header(id, name, deadline, newOwner, trace, kind, calls, initiator);
+        return new Header(id, name, deadline, newOwner, trace, kind, calls, initiator, label, operatorAbort);
     }
 
-    /** Adds the origin unless there is an initiator. A name that was given at the begin stays. */
+    /** Adds the origin unless there is an initiator, and its label. A name that was given at the begin stays. */
     Header withOrigin(@Nullable Origin origin) {
-        return origin == null || initiator != null
+        if (origin == null) {
+            return this;
+        }
+        Header named = initiator != null
                 ? this
                 : new Header(
                         id,
@@ -85,7 +97,34 @@ public record Header(
                         trace,
                         kind,
                         calls,
-                        origin.initiator());
+                        origin.initiator(),
+                        label,
+                        operatorAbort);
+        return named.withLabel(origin.label());
+    }
+
+    /** Adds the label unless there is one. */
+    Header withLabel(@Nullable String text) {
+        return text == null || label != null
+                ? this
+                : new Header(id, name, deadline, owner, trace, kind, calls, initiator, Label.of(text), operatorAbort);
+    }
+
+    /** Records the operator's abort, if there is one, together with the participants of these branches. */
+    Header withAbort(@Nullable OperatorAbort abort, List<BranchSpec> branches) {
+        return abort == null
+                ? this
+                : new Header(
+                        id,
+                        name,
+                        deadline,
+                        owner,
+                        trace,
+                        kind,
+                        calls,
+                        initiator,
+                        label,
+                        abort.withParticipantsOf(branches));
     }
 
     /** Whether this principal may change the transaction. Null means the coordinator or an operator. */

@@ -28,7 +28,7 @@ public sealed interface LockHolder extends Comparable<LockHolder> {
         private static final Comparator<Timed> ORDER =
                 Comparator.comparing(Timed::name).thenComparing(Timed::owner);
 
-        boolean isModifiableBy(String principal) {
+        public boolean isModifiableBy(String principal) {
             return owner.equals(Header.ANONYMOUS) || owner.equals(principal);
         }
     }

@@ -13,7 +13,10 @@ final class NodeRules {
     }
 
     static Transition forget(CoordinatorState state, Command.ForgetNode command) {
-        return state.withNodes(state.nodes().without(command.node())).withoutResult();
+        CoordinatorState forgotten = state.withNodes(state.nodes().without(command.node()));
+        // A node that has removed itself cannot record the result.
+        Command.RecordAction removal = state.actions().completed(Command.RecordAction.REMOVE_MEMBER, command.node());
+        return removal == null ? forgotten.withoutResult() : OperatorRules.record(forgotten, removal);
     }
 
     /** Checks the current announcements again, because the proposer may have seen an older state. */

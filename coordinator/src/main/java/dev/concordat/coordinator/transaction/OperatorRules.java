@@ -47,14 +47,30 @@ final class OperatorRules {
                 || accepted.transaction().header().isModifiableBy(operator)) {
             return transition;
         }
-        Command.RecordAction action = new Command.RecordAction(
-                operator, actionName, accepted.transaction().id().value(), reason);
+        return with(
+                transition,
+                new Command.RecordAction(
+                        operator, actionName, accepted.transaction().id().value(), reason));
+    }
+
+    /** Also records an operator's abort of a transaction that has no owner. */
+    static Transition withAbortAudit(Command.DecideAbort command, Transition transition) {
+        OperatorAbort abort = command.byOperator();
+        return abort != null && transition.reply() instanceof Reply.Accepted accepted && accepted.changed()
+                ? with(
+                        transition,
+                        new Command.RecordAction(
+                                abort.operator(), "abort", command.id().value(), command.text()))
+                : withOperatorAudit(command.operator(), "abort", command.text(), transition);
+    }
+
+    private static Transition with(Transition transition, Command.RecordAction action) {
         List<Effect> effects = new ArrayList<>(transition.effects());
         effects.add(new Effect.OperatorActed(transition.state().now(), action));
         return new Transition(transition.state(), transition.reply(), effects);
     }
 
-    /** Changes no state. The command exists only to put the action in the log. */
+    /** The effect also adds the action to the {@link RecentActions}. */
     static Transition record(CoordinatorState state, Command.RecordAction command) {
         return new Transition(state, new Reply.NoResult(), List.of(new Effect.OperatorActed(state.now(), command)));
     }

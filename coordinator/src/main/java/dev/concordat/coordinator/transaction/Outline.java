@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param kind whether they were sagas
  * @param calls as in {@link Header}
  * @param initiator as in {@link Header}
+ * @param operatorAbort as in {@link Header}
  */
 public record Outline(
         @Nullable String name,
@@ -22,7 +23,19 @@ public record Outline(
         Branches branches,
         TransactionKind kind,
         int calls,
-        @Nullable String initiator) {
+        @Nullable String initiator,
+        @Nullable OperatorAbort operatorAbort) {
+
+    public Outline(
+            @Nullable String name,
+            @Nullable String owner,
+            @Nullable AbortReason reason,
+            Branches branches,
+            TransactionKind kind,
+            int calls,
+            @Nullable String initiator) {
+        this(name, owner, reason, branches, kind, calls, initiator, null);
+    }
 
     public Outline {
         if (branches.anyOpen() || branches.anyResolved()) {
@@ -43,11 +56,12 @@ public record Outline(
                 finished.branches().map(Branch::withoutTimes),
                 finished.header().kind(),
                 finished.header().calls(),
-                finished.header().initiator());
+                finished.header().initiator(),
+                finished.header().operatorAbort());
     }
 
     Outline withoutName() {
-        return new Outline(null, owner, reason, branches, kind, calls, initiator);
+        return new Outline(null, owner, reason, branches, kind, calls, initiator, operatorAbort);
     }
 
     public Status status() {

@@ -16,7 +16,8 @@ public final class Protocol {
      */
     public static Transition apply(CoordinatorState before, Command command, LogTime timestamp) {
         CoordinatorState state = LockGrants.expire(before.advancedTo(timestamp));
-        return LockGrants.updateLocks(command, RetentionRules.retain(dispatch(state, command, timestamp)));
+        return LockGrants.updateLocks(
+                command, RetentionRules.retain(RecentActions.addFrom(dispatch(state, command, timestamp))));
     }
 
     private static Transition dispatch(CoordinatorState state, Command command, LogTime timestamp) {

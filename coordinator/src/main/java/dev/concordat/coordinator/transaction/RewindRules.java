@@ -38,7 +38,8 @@ final class RewindRules {
                 state.nodes(),
                 rules.rewind(state.locks()),
                 state.documents(),
-                rules.closedPeriods(state, command));
+                rules.closedPeriods(state, command),
+                state.actions());
         return OperatorRules.record(
                 rewound,
                 new Command.RecordAction(

@@ -59,18 +59,27 @@ public record Summaries(
                 .map(Summary::transaction);
     }
 
-    List<Finished> newest(@Nullable PackedId before, LogTime createdUntil, Predicate<Outline> filter, int limit) {
+    List<Finished> newest(
+            @Nullable PackedId before,
+            LogTime createdUntil,
+            Predicate<Outline> filter,
+            @Nullable Label label,
+            int limit) {
         List<Finished> newest = new ArrayList<>();
         int from = before == null || blocks.isEmpty() ? blocks.size() - 1 : blockIndexOf(before);
         for (int blockIndex = from; blockIndex >= 0; blockIndex--) {
             SummaryBlock block = blocks.get(blockIndex);
+            if (label != null && block.labels().noneMatch(digest -> digest == label.digest())) {
+                continue;
+            }
             List<Outline> matching = block.outlines().stream().filter(filter).toList();
             for (int i = matching.isEmpty() ? -1 : block.size() - 1; i >= 0; i--) {
                 Summary summary = block.get(i);
                 boolean isInRange = !createdUntil.isBefore(summary.packed().createdAt())
                         && (before == null || summary.packed().compareTo(before) < 0);
-                if (isInRange && matching.contains(summary.outline())) {
-                    newest.add(summary.transaction());
+                boolean hasLabel = label == null || label.digest() == summary.labelDigest();
+                if (isInRange && hasLabel && matching.contains(summary.outline())) {
+                    newest.add(label == null ? summary.transaction() : summary.transaction(label));
                     if (newest.size() == limit) {
                         return newest;
                     }

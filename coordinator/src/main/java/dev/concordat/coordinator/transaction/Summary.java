@@ -1,26 +1,47 @@
 package dev.concordat.coordinator.transaction;
 
 import dev.concordat.protocol.TransactionId;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The compact form of a finished transaction, which suffices to give repeated requests the same reply. It omits the
  * deadline, the delivery times and most of the timeline.
  */
-record Summary(PackedId packed, long decidedAt, long completedAt, Outline outline) implements Comparable<Summary> {
+record Summary(PackedId packed, long decidedAt, long completedAt, Outline outline, long labelDigest)
+        implements Comparable<Summary> {
+
+    Summary(PackedId packed, long decidedAt, long completedAt, Outline outline) {
+        this(packed, decidedAt, completedAt, outline, Label.NONE);
+    }
 
     static Summary of(Finished finished) {
         return new Summary(
                 PackedId.of(finished.id()),
                 finished.decidedAt().millis(),
                 finished.completedAt().millis(),
-                Outline.of(finished));
+                Outline.of(finished),
+                Label.digestOf(finished.header().label()));
     }
 
     /** Rebuilds the transaction from the retained data, so that the usual rules apply to it. */
     Finished transaction() {
+        return transaction(Label.ofDigest(labelDigest));
+    }
+
+    /** Like {@link #transaction()}, for a caller that knows the label's text. */
+    Finished transaction(@Nullable Label label) {
         TransactionId id = packed.id();
         Header header = new Header(
-                id, outline.name(), null, outline.owner(), null, outline.kind(), outline.calls(), outline.initiator());
+                id,
+                outline.name(),
+                null,
+                outline.owner(),
+                null,
+                outline.kind(),
+                outline.calls(),
+                outline.initiator(),
+                label,
+                outline.operatorAbort());
         LogTime decided = new LogTime(decidedAt);
         LogTime completed = new LogTime(completedAt);
         return outline.reason() == null
@@ -36,7 +57,7 @@ record Summary(PackedId packed, long decidedAt, long completedAt, Outline outlin
     }
 
     Summary with(Outline changed) {
-        return new Summary(packed, decidedAt, completedAt, changed);
+        return new Summary(packed, decidedAt, completedAt, changed, labelDigest);
     }
 
     @Override

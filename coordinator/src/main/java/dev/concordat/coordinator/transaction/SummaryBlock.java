@@ -10,7 +10,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The summaries of adjacent ids, packed into arrays: 34 bytes each, with shared data stored once. Immutable. A snapshot
+ * The summaries of adjacent ids, packed into arrays: 34 bytes each, or 42 with labels, and shared data stored once. Immutable. A snapshot
  * stores the block unchanged, so that every replica has the same blocks (I12).
  */
 public final class SummaryBlock {
@@ -28,11 +28,15 @@ public final class SummaryBlock {
     /** Index of each summary's outline. */
     private final short[] outlineIndexes;
 
+    /** The digest of each summary's label; empty if none has one. */
+    private final long[] labels;
+
     private final Outline[] outlines;
     private final long lastCompletion;
 
     /** Takes ownership of the arrays, which must not be used elsewhere. */
-    private SummaryBlock(long[] ids, long[] times, short[] outlineIndexes, Outline[] outlines) {
+    private SummaryBlock(long[] ids, long[] times, short[] outlineIndexes, Outline[] outlines, long[] labels) {
+        this.labels = Arrays.stream(labels).allMatch(digest -> digest == Label.NONE) ? new long[0] : labels;
         this.ids = ids;
         this.times = times;
         this.outlineIndexes = outlineIndexes;
@@ -49,15 +53,20 @@ public final class SummaryBlock {
      *
      * @throws IllegalArgumentException if the data is unsorted or incomplete
      */
-    public static SummaryBlock of(long[] ids, long[] times, int[] outlineIndexes, List<Outline> outlines) {
+    public static SummaryBlock of(
+            long[] ids, long[] times, int[] outlineIndexes, List<Outline> outlines, long[] labels) {
         int size = outlineIndexes.length;
-        if (size == 0 || size > MAX_SIZE || ids.length != 2 * size || times.length != 2 * size) {
+        if (size == 0
+                || size > MAX_SIZE
+                || ids.length != 2 * size
+                || times.length != 2 * size
+                || (labels.length != 0 && labels.length != size)) {
             throw new IllegalArgumentException("a block of summaries holds 1 to " + MAX_SIZE + ", each whole");
         }
         if (Arrays.stream(outlineIndexes).anyMatch(index -> index < 0 || index >= outlines.size())) {
             throw new IllegalArgumentException("a summary without its outline");
         }
-        SummaryBlock block = slice(ids, times, outlineIndexes, outlines, 0, size);
+        SummaryBlock block = slice(ids, times, outlineIndexes, outlines, Arrays.copyOf(labels, size), 0, size);
         for (int i = 1; i < size; i++) {
             if (block.id(i - 1).compareTo(block.id(i)) >= 0) {
                 throw new IllegalArgumentException("I10: summaries are in the order of their identifiers, each once");
@@ -68,7 +77,7 @@ public final class SummaryBlock {
 
     /** Creates a block from a range of summaries, with only the outlines that they use, in order of first use. */
     private static SummaryBlock slice(
-            long[] ids, long[] times, int[] outlineIndexes, List<Outline> outlines, int from, int to) {
+            long[] ids, long[] times, int[] outlineIndexes, List<Outline> outlines, long[] labels, int from, int to) {
         short[] remapping = new short[outlines.size()];
         Arrays.fill(remapping, (short) -1);
         List<Outline> usedOutlines = new ArrayList<>();
@@ -84,12 +93,13 @@ public final class SummaryBlock {
                 Arrays.copyOfRange(ids, 2 * from, 2 * to),
                 Arrays.copyOfRange(times, 2 * from, 2 * to),
                 sliceIndexes,
-                usedOutlines.toArray(Outline[]::new));
+                usedOutlines.toArray(Outline[]::new),
+                Arrays.copyOfRange(labels, from, to));
     }
 
     /** Distributes the summaries over blocks of about equal size. */
     static List<SummaryBlock> of(List<Summary> ordered) {
-        return new SummaryBlock(new long[0], new long[0], new short[0], new Outline[0]).plus(ordered);
+        return new SummaryBlock(new long[0], new long[0], new short[0], new Outline[0], new long[0]).plus(ordered);
     }
 
     /**
@@ -102,6 +112,7 @@ public final class SummaryBlock {
         long[] allIds = new long[2 * total];
         long[] allTimes = new long[2 * total];
         int[] allOutlineIndexes = new int[total];
+        long[] allLabels = new long[total];
         List<Outline> existing = new ArrayList<>(outlines());
         Map<Outline, Integer> indexes = new LinkedHashMap<>();
         for (int i = 0; i < outlines.length; i++) {
@@ -117,11 +128,13 @@ public final class SummaryBlock {
                             && id(ownIndex).compareTo(added.get(addedIndex).packed()) < 0)) {
                 System.arraycopy(ids, 2 * ownIndex, allIds, 2 * i, 2);
                 System.arraycopy(times, 2 * ownIndex, allTimes, 2 * i, 2);
+                allLabels[i] = labelDigest(ownIndex);
                 allOutlineIndexes[i] = outlineIndexes[ownIndex++];
             } else {
                 Summary next = added.get(addedIndex);
                 allIds[2 * i] = next.packed().high();
                 allIds[2 * i + 1] = next.packed().low();
+                allLabels[i] = next.labelDigest();
                 allTimes[2 * i] = next.decidedAt();
                 allTimes[2 * i + 1] = next.completedAt();
                 allOutlineIndexes[i] = next.outline().initiator() == null
@@ -136,6 +149,7 @@ public final class SummaryBlock {
                         allTimes,
                         allOutlineIndexes,
                         existing,
+                        allLabels,
                         total * i / blockCount,
                         total * (i + 1) / blockCount))
                 .toList();
@@ -175,6 +189,14 @@ public final class SummaryBlock {
         return List.of(outlines);
     }
 
+    public LongStream labels() {
+        return Arrays.stream(labels);
+    }
+
+    private long labelDigest(int i) {
+        return labels.length == 0 ? Label.NONE : labels[i];
+    }
+
     PackedId id(int i) {
         return new PackedId(ids[2 * i], ids[2 * i + 1]);
     }
@@ -192,7 +214,7 @@ public final class SummaryBlock {
     }
 
     Summary get(int i) {
-        return new Summary(id(i), times[2 * i], times[2 * i + 1], outlines[outlineIndexes[i]]);
+        return new Summary(id(i), times[2 * i], times[2 * i + 1], outlines[outlineIndexes[i]], labelDigest(i));
     }
 
     List<Summary> all() {
@@ -223,6 +245,7 @@ public final class SummaryBlock {
         return other instanceof SummaryBlock block
                 && Arrays.equals(ids, block.ids)
                 && Arrays.equals(times, block.times)
+                && Arrays.equals(labels, block.labels)
                 && Arrays.equals(outlineIndexes, block.outlineIndexes)
                 && Arrays.equals(outlines, block.outlines);
     }

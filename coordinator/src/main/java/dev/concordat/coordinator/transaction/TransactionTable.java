@@ -159,10 +159,15 @@ public record TransactionTable(
      * @param before exclusive upper limit of the id, or null for no limit
      * @param createdUntil inclusive upper limit of the creation time
      * @param filter a filter, evaluated once for an outline that many summaries share
+     * @param label the label to find, which the results then have; null for any
      */
     public List<Finished> newestSummaries(
-            @Nullable TransactionId before, LogTime createdUntil, Predicate<Outline> filter, int limit) {
-        return summaries.newest(before == null ? null : PackedId.of(before), createdUntil, filter, limit);
+            @Nullable TransactionId before,
+            LogTime createdUntil,
+            Predicate<Outline> filter,
+            @Nullable Label label,
+            int limit) {
+        return summaries.newest(before == null ? null : PackedId.of(before), createdUntil, filter, label, limit);
     }
 
     TransactionTable put(GlobalTransaction transaction) {

@@ -6,9 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.coordinator.history.HistoryReader.HistoryPage;
 import dev.concordat.coordinator.log.FeatureLevels;
+import dev.concordat.coordinator.transaction.ActionResult;
 import dev.concordat.coordinator.transaction.BranchSpec;
+import dev.concordat.coordinator.transaction.ClusterNodes;
 import dev.concordat.coordinator.transaction.Command;
+import dev.concordat.coordinator.transaction.Label;
 import dev.concordat.coordinator.transaction.LogTime;
+import dev.concordat.coordinator.transaction.OperatorAbort;
 import dev.concordat.coordinator.transaction.Resolution;
 import dev.concordat.coordinator.transaction.Status;
 import dev.concordat.protocol.AbortReason;
@@ -137,6 +141,53 @@ class HistoryIT {
                 .until(() -> count("select count(*) from history_transaction where name = 'place ''; --'") == 1);
         assertThat(shown(id)).extracting(TransactionView::initiator).isEqualTo("orders");
         assertThat(shown(id)).extracting(TransactionView::cause).isEqualTo("by a test");
+    }
+
+    @Test
+    void labelAndParticipantsThatArriveAfterAnOperatorsAbortAreFound() {
+        log.raiseLevel(ClusterNodes.LABELS_LEVEL);
+        TransactionId id = log.newId();
+        Command.DecideAbort abort = new Command.DecideAbort(id, AbortReason.REQUESTED, "stuck", List.of())
+                .withOrigin(new Origin("trips", "book"));
+        log.apply(abort.by(new OperatorAbort("ann", List.of(new ParticipantName("flights")))));
+        awaitRows(1);
+
+        log.apply(abort.withOrigin(new Origin("trips", "book", "Trip-4711")));
+
+        TransactionSearch search = new TransactionSearch(
+                new TimeRange(null, null),
+                null,
+                new ParticipantName("flights"),
+                null,
+                null,
+                null,
+                10,
+                null,
+                Label.of("trip-4711"));
+        await().atMost(TIMEOUT).until(() -> found(search).equals(List.of(id.value())));
+        assertThat(shown(id))
+                .extracting(TransactionView::label, TransactionView::abortedBy)
+                .containsExactly("Trip-4711", "ann");
+    }
+
+    @Test
+    void resultOfAnActionReplacesOnlyAnUnknownOne() {
+        log.raiseLevel(ClusterNodes.LABELS_LEVEL);
+        TransactionId id = log.newId();
+        Command.RecordAction removal = new Command.RecordAction("ann", "remove-member", "n2", null);
+        Command.RecordAction begun = removal.with(new ActionResult(id, ActionResult.Kind.UNKNOWN, null));
+        log.apply(begun);
+        await().atMost(TIMEOUT).until(() -> count("select count(*) from history_action") == 1);
+
+        log.apply(removal.with(new ActionResult(id, ActionResult.Kind.REFUSED, "no majority")));
+        log.apply(begun);
+        log.advance(Duration.ofSeconds(1));
+        log.apply(new Command.RecordAction("bob", "backup", null, null));
+
+        await().atMost(TIMEOUT).until(() -> count("select count(*) from history_action") == 2);
+        assertThat(actions(new ActionSearch(new TimeRange(null, null), null, null, null, 10, null)))
+                .map(action -> action.result() + ": " + action.detail())
+                .containsExactly("unknown: null", "refused: no majority");
     }
 
     @Test
@@ -473,9 +524,11 @@ class HistoryIT {
                 "1",
                 "committed",
                 null,
-                "seen in its ledger");
-        ActionView retry =
-                new ActionView("", retried.createdAt(), "retry", "bob", retried.value(), null, null, null, null);
+                "seen in its ledger",
+                "done",
+                null);
+        ActionView retry = new ActionView(
+                "", retried.createdAt(), "retry", "bob", retried.value(), null, null, null, null, "done", null);
         TimeRange always = new TimeRange(null, null);
         assertThat(actions(new ActionSearch(always, null, null, null, 10, null)))
                 .containsExactly(resolve, retry);
@@ -506,7 +559,9 @@ class HistoryIT {
                         item.branch(),
                         item.outcome(),
                         item.subject(),
-                        item.reason()))
+                        item.reason(),
+                        item.result(),
+                        item.detail()))
                 .toList();
     }
 

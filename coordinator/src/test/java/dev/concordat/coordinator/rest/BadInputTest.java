@@ -429,7 +429,7 @@ class BadInputTest {
         for (String query : List.of(
                 "status=open",
                 "status=",
-                "participant=A",
+                "participant=a_b",
                 "participant=",
                 "olderThan=5",
                 "olderThan=PT",
@@ -460,7 +460,7 @@ class BadInputTest {
                 "?to=1969-12-31T23:59:59Z",
                 "?to=%2B1000000000-12-31T23:59:59Z",
                 "?from=" + moment + "&to=" + moment,
-                "?participant=A",
+                "?participant=a_b",
                 "?name=" + "x".repeat(201),
                 "?reason=because",
                 "?limit=0",

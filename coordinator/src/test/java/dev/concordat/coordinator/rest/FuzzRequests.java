@@ -123,6 +123,7 @@ final class FuzzRequests {
             new Operation("GET", "/v1/history", null),
             new Operation("GET", "/v1/history/{id}", null),
             new Operation("GET", "/v1/history/actions", null),
+            new Operation("GET", "/v1/actions", null),
             new Operation("GET", "/v1/cluster", null),
             new Operation("GET", "/v1/cluster/backup", null),
             new Operation("POST", "/v1/cluster/snapshots", null),

@@ -62,12 +62,29 @@ class MembersApiTest {
                     .until(() -> !n1.get("/actuator/info").response().body().contains("\"n2\""));
             assertThat(actions.stream().map(Command.RecordAction.class::cast))
                     .extracting(Command.RecordAction::action, Command.RecordAction::subject)
-                    .startsWith(tuple("seat-standby", "n2"), tuple("hand-over", "n2"), tuple("seat-voter", "n2"))
+                    .containsSubsequence(
+                            tuple("seat-standby", "n2"), tuple("hand-over", "n2"), tuple("seat-voter", "n2"))
                     .endsWith(tuple("remove-member", "n2"));
-            assertThat(actions)
-                    .last()
-                    .isEqualTo(
-                            new Command.RecordAction("anyone at 127.0.0.1", "remove-member", "n2", "its disk is old"));
+            await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(n1.get("/v1/actions")
+                            .json()
+                            .path("items")
+                            .valueStream()
+                            .map(item -> item.path("action").asString() + " "
+                                    + item.path("result").asString()))
+                    .containsExactly(
+                            "remove-member done",
+                            "seat-voter refused",
+                            "hand-over done",
+                            "seat-voter done",
+                            "hand-over refused",
+                            "seat-standby done"));
+            assertThat(n1.get("/v1/actions?limit=1")
+                            .json()
+                            .path("items")
+                            .path(0)
+                            .path("reason")
+                            .asString())
+                    .isEqualTo("its disk is old");
             n2.awaitReadiness(503);
             assertThat(n2.get("/v1/cluster").json().path("members").findValuesAsString("node"))
                     .containsExactly("n1");

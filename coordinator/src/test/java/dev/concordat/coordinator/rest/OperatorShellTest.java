@@ -426,7 +426,7 @@ class OperatorShellTest {
 
         assertThat(run("list", "--status=aborted").out())
                 .containsPattern("^transaction +status +age +branches +waits for +name +initiator +reason\n")
-                .containsPattern(id + " +aborted .* 0 +- +- +- +sold out\n");
+                .containsPattern(id + " +aborted .* 0 +- +- +- +aborted by operator at 127.0.0.1: sold out\n");
     }
 
     @Test

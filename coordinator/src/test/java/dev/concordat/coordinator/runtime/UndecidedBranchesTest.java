@@ -89,7 +89,14 @@ class UndecidedBranchesTest {
 
         assertThat(undecided.list(2).items())
                 .containsExactly(new UndecidedTransaction(
-                        id, "unknown", START.plusMillis(1), List.of(), "east", "pay", List.of("east/e", "west/w")));
+                        id,
+                        "unknown",
+                        START.plusMillis(1),
+                        List.of(),
+                        "east",
+                        "pay",
+                        List.of("east/e", "west/w"),
+                        null));
         assertThat(undecided.oldestInquired()).isEmpty();
 
         undecided.record(new OpenReport("east", "e", List.of()));

@@ -104,7 +104,8 @@ public enum Mutant implements StateMachineVariant {
                             next.nodes(),
                             next.locks(),
                             next.documents(),
-                            next.closed()),
+                            next.closed(),
+                            next.actions()),
                     step.reply(),
                     step.effects());
         }
@@ -241,7 +242,8 @@ public enum Mutant implements StateMachineVariant {
                             next.nodes(),
                             next.locks(),
                             next.documents(),
-                            next.closed()),
+                            next.closed(),
+                            next.actions()),
                     step.reply(),
                     step.effects());
         }
@@ -317,7 +319,8 @@ public enum Mutant implements StateMachineVariant {
                     restarted.nodes(),
                     restarted.locks(),
                     restarted.documents(),
-                    restarted.closed());
+                    restarted.closed(),
+                    restarted.actions());
         }
     },
     RESTORES_WITHOUT_THE_LOST_TIME {
@@ -374,7 +377,8 @@ public enum Mutant implements StateMachineVariant {
                 without.nodes(),
                 without.locks(),
                 without.documents(),
-                without.closed());
+                without.closed(),
+                without.actions());
     }
 
     private static CoordinatorState without(CoordinatorState state, TransactionId id) {
@@ -387,7 +391,8 @@ public enum Mutant implements StateMachineVariant {
                 state.nodes(),
                 state.locks(),
                 state.documents(),
-                state.closed());
+                state.closed(),
+                state.actions());
     }
 
     /** Replaces the summaries that this step created with altered ones. */

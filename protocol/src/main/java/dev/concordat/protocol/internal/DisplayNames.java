@@ -4,6 +4,7 @@ import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Makes a name that an application has chosen safe to show to an operator, and to send in a header. */
 public final class DisplayNames {
@@ -20,6 +21,12 @@ public final class DisplayNames {
         return UNPRINTABLE
                 .matcher(text.substring(0, Math.min(text.length(), MAX_LENGTH)))
                 .replaceAll("?");
+    }
+
+    /** Returns a business key as it is stored: trimmed and printable, or null if it is blank. */
+    public static @Nullable String label(@Nullable String text) {
+        String label = text == null ? "" : UserInput.trim(of(UserInput.trim(text)));
+        return label.isEmpty() ? null : label;
     }
 
     /** Encodes a name as a value of an HTML form. */

@@ -19,10 +19,18 @@ public record OpenReport(String participant, String instance, List<OpenTransacti
      * @param initiator the service that began it, if known
      * @param name its name, which defaults to that of its method, if known
      * @param holders the instances that hold a connection for it, each as {@code participant/instance}
+     * @param label its business key, if it has one and this instance began it
      */
     public record OpenTransaction(
             String transaction,
             @Nullable String initiator,
             @Nullable String name,
-            List<String> holders) {}
+            List<String> holders,
+            @Nullable String label) {
+
+        public OpenTransaction(
+                String transaction, @Nullable String initiator, @Nullable String name, List<String> holders) {
+            this(transaction, initiator, name, holders, null);
+        }
+    }
 }

@@ -17,15 +17,18 @@ public final class OriginHeader {
     public static final String NAME = "Concordat-Origin";
 
     private static final String INITIATOR = "initiator";
+    private static final String LABEL = "label";
     private static final String COMMITS = "commits";
 
     private OriginHeader() {}
 
     /** Returns the header of a request about one transaction; no header for null. */
     public static Map<String, String> of(@Nullable Origin origin) {
-        return origin == null
-                ? Map.of()
-                : Map.of(NAME, quote(origin.name()) + ";" + INITIATOR + "=" + quote(origin.initiator()));
+        if (origin == null) {
+            return Map.of();
+        }
+        String label = origin.label() == null ? "" : ";" + LABEL + "=" + quote(origin.label());
+        return Map.of(NAME, quote(origin.name()) + ";" + INITIATOR + "=" + quote(origin.initiator()) + label);
     }
 
     private static String quote(String name) {
@@ -79,6 +82,9 @@ public final class OriginHeader {
         Origin origin = parameters.get(INITIATOR) instanceof String initiator
                 ? Origin.of(DisplayNames.decode(initiator), DisplayNames.decode(name))
                 : null;
+        if (origin != null && parameters.get(LABEL) instanceof String label) {
+            origin = origin.withLabel(DisplayNames.decode(label));
+        }
         Object positions = parameters.get(COMMITS);
         if (positions == null) {
             Collections.fill(origins, origin);

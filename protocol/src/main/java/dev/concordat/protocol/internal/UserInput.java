@@ -13,6 +13,8 @@ public final class UserInput {
 
     private static final char BYTE_ORDER_MARK = '\uFEFF';
 
+    private static final String QUOTES = "\"'`“”„‘’«»";
+
     private UserInput() {}
 
     /**
@@ -63,5 +65,14 @@ public final class UserInput {
 
     private static boolean isBlank(char c) {
         return Character.isWhitespace(c) || Character.isSpaceChar(c) || c == BYTE_ORDER_MARK;
+    }
+
+    /** Trims a pasted text, and removes the straight or curly quotes around it. */
+    public static String unquote(String text) {
+        String trimmed = trim(text);
+        boolean isQuoted = trimmed.length() > 2
+                && QUOTES.indexOf(trimmed.charAt(0)) >= 0
+                && QUOTES.indexOf(trimmed.charAt(trimmed.length() - 1)) >= 0;
+        return isQuoted ? trim(trimmed.substring(1, trimmed.length() - 1)) : trimmed;
     }
 }

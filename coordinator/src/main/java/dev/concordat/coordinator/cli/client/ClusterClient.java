@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.cli.client;
 
 import dev.concordat.protocol.TlsFailure;
+import dev.concordat.protocol.internal.OperatorHeader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -222,8 +223,9 @@ public final class ClusterClient {
     }
 
     private HttpRequest.Builder request(URI url, String path, boolean withToken) {
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(url.resolve(path)).header("Accept", "application/json, */*");
+        HttpRequest.Builder request = HttpRequest.newBuilder(url.resolve(path))
+                .header("Accept", "application/json, */*")
+                .header(OperatorHeader.NAME, "true");
         return withToken && token != null ? request.header("Authorization", "Bearer " + token) : request;
     }
 

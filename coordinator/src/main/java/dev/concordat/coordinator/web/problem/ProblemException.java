@@ -29,6 +29,10 @@ public final class ProblemException extends RuntimeException {
         return new ProblemException(problem, detail, transaction, abortReason);
     }
 
+    public String detail() {
+        return detail;
+    }
+
     public Problem problem() {
         return problem;
     }

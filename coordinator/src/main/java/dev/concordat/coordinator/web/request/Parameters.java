@@ -1,7 +1,12 @@
 package dev.concordat.coordinator.web.request;
 
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.internal.DisplayNames;
+import dev.concordat.protocol.internal.UserInput;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +26,23 @@ public final class Parameters {
 
     /** As {@link #parseOptional}, for a keyword that may be written in any case. */
     public static <T> @Nullable T keyword(String parameter, @Nullable String text, Function<String, T> parser) {
-        return parseOptional(parameter, text == null ? null : Texts.keyword(text), parser);
+        return parseOptional(parameter, text == null ? null : Texts.keyword(UserInput.unquote(text)), parser);
+    }
+
+    /** As {@link #parseOptional}, for a value that may have been pasted with blanks or quotes. */
+    public static <T> @Nullable T pasted(String parameter, @Nullable String text, Function<String, T> parser) {
+        return parseOptional(parameter, text == null ? null : UserInput.unquote(text), parser);
+    }
+
+    /** Parses the participant of a search, in any case. */
+    public static @Nullable ParticipantName participant(@Nullable String text) {
+        return pasted("participant", text, name -> new ParticipantName(name.toLowerCase(Locale.ROOT)));
+    }
+
+    /** Parses the label of a search. A long one is cut as it was when it was stored. */
+    public static @Nullable String label(@Nullable String text) {
+        return pasted("label", text, value -> Optional.ofNullable(DisplayNames.label(value))
+                .orElseThrow(() -> new IllegalArgumentException("it is blank")));
     }
 
     /** Parses a page size from 1 to {@code max}, or returns {@code defaultValue} if it is absent. */
