@@ -51,7 +51,9 @@ class DeadlockConfiguration {
                 shared.of(SharedRelay.Topic.DEADLOCKS),
                 new TypedRelay.Format<>(new JsonMapper(), RelayedRequest.class, Findings.class, Duration.ofSeconds(2)),
                 feed::isLeader,
-                request -> request.report() == null ? detector.recent() : detector.report(request.report()));
+                request -> request.report() != null
+                        ? detector.report(request.report())
+                        : request.waiter() != null ? detector.waitsOf(request.waiter()) : detector.recent());
     }
 
     /** Reports are most frequent when the system is slowest, as in its first minute of load. */

@@ -14,6 +14,7 @@ import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.WaitsRequest;
 import dev.concordat.protocol.internal.AbortPrefix;
+import dev.concordat.protocol.internal.CurrentWaits.CurrentWait;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -83,8 +84,16 @@ final class DeadlockDetector {
 
     private record VictimNotice(DeadlockView deadlock, long nanos) {}
 
-    /** Deadlocks, and the receipt for the next report. */
-    record Findings(List<DeadlockView> deadlocks, String receipt) {}
+    /** Deadlocks, the receipt for the next report, and the waits of one transaction if they were requested. */
+    record Findings(
+            List<DeadlockView> deadlocks,
+            String receipt,
+            @Nullable List<CurrentWait> waits) {
+
+        Findings(List<DeadlockView> deadlocks, String receipt) {
+            this(deadlocks, receipt, null);
+        }
+    }
 
     DeadlockDetector(
             Supplier<CoordinatorState> state,
@@ -156,6 +165,10 @@ final class DeadlockDetector {
     /** Returns the latest deadlocks that this node has broken, newest first. */
     Findings recent() {
         return withLock(() -> new Findings(List.copyOf(recent), graph.receipt()));
+    }
+
+    Findings waitsOf(String transaction) {
+        return withLock(() -> new Findings(List.of(), graph.receipt(), graph.waitsOf(transaction, nanos.getAsLong())));
     }
 
     long brokenCount() {

@@ -4,12 +4,14 @@ import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.LockWait;
 import dev.concordat.coordinator.transaction.LockWait.Vertex;
 import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.WaitsRequest;
 import dev.concordat.protocol.WaitsRequest.Hold;
 import dev.concordat.protocol.WaitsRequest.Wait;
+import dev.concordat.protocol.internal.CurrentWaits.CurrentWait;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -88,6 +90,27 @@ final class WaitGraph {
         return reports.values().stream()
                 .flatMap(sourceReport -> sourceReport.waits().keySet().stream())
                 .anyMatch(wait -> wait.transaction().equals(transaction));
+    }
+
+    /** Returns the reported waits of a transaction. */
+    List<CurrentWait> waitsOf(String transaction, long nanos) {
+        expire(nanos);
+        Map<String, Holder> sessions = sessions();
+        return reports.values().stream()
+                .flatMap(report -> report.waits().keySet().stream()
+                        .filter(wait -> wait.transaction().equals(transaction))
+                        .map(wait -> new CurrentWait(report.participant(), wait.tables(), holderOf(wait, sessions))))
+                .distinct()
+                .limit(Limits.MAX_BRANCHES)
+                .toList();
+    }
+
+    private static @Nullable String holderOf(Wait wait, Map<String, Holder> sessions) {
+        Holder session =
+                sessions.get(wait.holder().server() + "/" + wait.holder().pid());
+        return session == null
+                ? wait.holder().transaction()
+                : session.transaction().value();
     }
 
     /** Returns a name for this moment. A report that repeats it was observed later, however it was delayed or duplicated. */

@@ -21,7 +21,8 @@ final class CancelCauses {
             return new CancelCause(
                     transaction instanceof Active ? CancelCause.TURN_FAILED : CancelCause.STEP_FAILED, null);
         }
-        CancelCause cause = CancelCause.ofAbort(AbortCauses.detailOf(transaction, reason), false);
+        CancelCause cause = CancelCause.ofAbort(
+                AbortCauses.detailOf(transaction, reason), transaction.header().operatorAbort() != null);
         Branch listed = transaction.branches().find(branch);
         return listed != null && (participant == null || listed.participant().equals(participant))
                 ? cause

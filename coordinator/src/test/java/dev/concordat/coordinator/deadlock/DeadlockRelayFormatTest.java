@@ -23,6 +23,7 @@ class DeadlockRelayFormatTest {
 
         var follower = new DeadlockConfiguration().leaderDeadlocks(mock(), new SharedRelay(leader), new AppliedFeed());
 
-        assertThat(follower.send(new RelayedRequest(null))).contains(new DeadlockDetector.Findings(List.of(), "r"));
+        assertThat(follower.send(new RelayedRequest(null, null)))
+                .contains(new DeadlockDetector.Findings(List.of(), "r"));
     }
 }

@@ -76,6 +76,7 @@ public final class Monitoring {
         // Only a node with a history has these.
         metrics.removeIf(name -> name.startsWith("concordat_history_"));
         metrics.removeIf(name -> name.startsWith("concordat_prepared_")
+                || name.startsWith("concordat_global_transactions_")
                 || name.startsWith("concordat_outbox_")
                 || name.startsWith("concordat_purge_")
                 || name.startsWith("concordat_conversation_")

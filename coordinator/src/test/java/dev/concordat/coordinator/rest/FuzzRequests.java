@@ -106,6 +106,7 @@ final class FuzzRequests {
                     "/v1/listeners",
                     "{\"finished\":[{\"transaction\":\"01ARZ3NDEKTSV4RRFFQ69G5FAV\",\"branch\":\"1.000a\"}],\"awaited\":[]}"),
             new Operation("GET", "/v1/deadlocks", null),
+            new Operation("GET", "/v1/transactions/{id}/waits", null),
             new Operation("POST", "/v1/cuts", "{\"participants\":[\"bank-a\"],\"timeout\":\"PT1S\"}"),
             new Operation("DELETE", "/v1/cuts/{cut}", null),
             new Operation(

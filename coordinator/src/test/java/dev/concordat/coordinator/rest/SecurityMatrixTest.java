@@ -56,6 +56,8 @@ class SecurityMatrixTest {
             Map.entry("outcomes", "-p-"),
             Map.entry("undecided", "--v"),
             Map.entry("unlisted", "--v"),
+            Map.entry("waits", "c-v"),
+            Map.entry("recentActions", "--v"),
             Map.entry("reportOpen", "cp-"),
             Map.entry("reportHeartbeats", "cp-"),
             Map.entry("reportListeners", "cp-"),

@@ -2,6 +2,7 @@ package dev.concordat.participant;
 
 import dev.concordat.participant.internal.transaction.context.ExceptionRules;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.DisplayNames;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
@@ -27,9 +28,14 @@ public final class GlobalTransactionOptions {
         this.values = values;
     }
 
-    /** Returns the label for logs and the scope of idempotency keys, or null. */
+    /** Returns the name for logs and metrics, which is also the scope of idempotency keys, or null. */
     public @Nullable String name() {
         return values.name;
+    }
+
+    /** Returns the business key by which operators find the transaction, or null. */
+    public @Nullable String label() {
+        return values.label;
     }
 
     /** Returns the time allowed until the decision, or null for {@code concordat.timeout}. */
@@ -120,6 +126,11 @@ public final class GlobalTransactionOptions {
     /** Returns a copy with the given name, or without one. */
     public GlobalTransactionOptions withName(@Nullable String newName) {
         return with(copy -> copy.name = newName);
+    }
+
+    /** Returns a copy with the given {@linkplain GlobalTransactional#label() business key}, which is a value, not an expression. */
+    public GlobalTransactionOptions withLabel(@Nullable String newLabel) {
+        return with(copy -> copy.label = DisplayNames.label(newLabel));
     }
 
     /** Returns a copy with the given timeout; null selects {@code concordat.timeout}. */
@@ -275,7 +286,8 @@ public final class GlobalTransactionOptions {
     /** Omits the idempotency key and its arguments, which may be confidential. */
     @Override
     public String toString() {
-        return "GlobalTransactionOptions[name=" + name() + ", timeout=" + timeout() + ", propagation=" + propagation()
+        return "GlobalTransactionOptions[name=" + name() + ", label=" + label() + ", timeout=" + timeout()
+                + ", propagation=" + propagation()
                 + ", rollbackFor=" + rollbackFor() + ", noRollbackFor=" + noRollbackFor() + ", tolerateLostCalls="
                 + tolerateLostCalls() + ", prepare=" + prepare() + ", locks=" + locks() + ", lockWait=" + lockWait()
                 + ", awaitCompletion=" + awaitCompletion() + ", snapshot=" + snapshot() + ", idempotencyKey="
@@ -288,6 +300,7 @@ public final class GlobalTransactionOptions {
     private static final class Values {
 
         private @Nullable String name;
+        private @Nullable String label;
         private @Nullable Duration timeout;
         private Propagation propagation = Propagation.REQUIRED;
         private List<Class<? extends Throwable>> rollbackFor = List.of();
@@ -309,6 +322,7 @@ public final class GlobalTransactionOptions {
         Values copy() {
             Values copy = new Values();
             copy.name = name;
+            copy.label = label;
             copy.timeout = timeout;
             copy.propagation = propagation;
             copy.rollbackFor = rollbackFor;
@@ -332,6 +346,7 @@ public final class GlobalTransactionOptions {
         List<@Nullable Object> asList() {
             return Arrays.<@Nullable Object>asList(
                     name,
+                    label,
                     timeout,
                     propagation,
                     rollbackFor,

@@ -37,6 +37,13 @@ public @interface GlobalTransactional {
     String name() default "";
 
     /**
+     * A SpEL expression for the business key by which operators find the transaction, such as {@code "#order.id"}. It is evaluated
+     * before the method runs, and cut at 100 characters. If it yields null or fails, the transaction runs without a label. The
+     * coordinators store it, so leave personal data out. A method that joins or resumes a transaction does not change its label.
+     */
+    String label() default "";
+
+    /**
      * The time allowed until the decision, as {@code 30s} or {@code PT30S}. Defaults to {@code concordat.timeout}. Like the other
      * durations, it may be a property placeholder, such as <code>${approval.timeout:72h}</code>.
      */

@@ -11,6 +11,7 @@ import dev.concordat.participant.internal.feature.listeners.ListenerFeature;
 import dev.concordat.participant.internal.feature.lock.LockFeature;
 import dev.concordat.participant.internal.feature.monitoring.Heartbeats;
 import dev.concordat.participant.internal.feature.monitoring.RunningTransactions;
+import dev.concordat.participant.internal.feature.monitoring.TransactionTimer;
 import dev.concordat.participant.internal.feature.onephase.OnePhaseCommits;
 import dev.concordat.participant.internal.feature.saga.CoordinatedSagaOperations;
 import dev.concordat.participant.internal.feature.saga.Sagas;
@@ -113,6 +114,12 @@ class ConcordatAutoConfiguration {
         return new IncompleteCommits(System::nanoTime);
     }
 
+    @Bean
+    @ConditionalOnMissingBean
+    TransactionTimer concordatTransactionTimer() {
+        return new TransactionTimer();
+    }
+
     /** A repeated call must not begin a saga or wait for locks, and a saga must exist before it can hold them. */
     @Bean
     @ConditionalOnMissingBean
@@ -125,11 +132,13 @@ class ConcordatAutoConfiguration {
             ListenerFeature listeners,
             OnePhaseCommits onePhase,
             RunningTransactions running,
+            TransactionTimer timer,
             Heartbeats heartbeats) {
         return TransactionFeatures.of(
                 snapshots,
                 Objects.requireNonNullElseGet(keys.getIfAvailable(), KeysWithoutDatabase::new),
                 new Sagas(clusters, identity.participant(), locks, heartbeats.timeout()),
+                timer,
                 new LockFeature(locks),
                 listeners,
                 onePhase,

@@ -1,6 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.adapter.micrometer.ParticipantMetric;
+import dev.concordat.participant.internal.feature.monitoring.TransactionTimer;
 import dev.concordat.participant.internal.feature.onephase.OnePhaseCommits;
 import dev.concordat.participant.internal.feature.snapshot.SnapshotOrders;
 import dev.concordat.participant.internal.feature.snapshot.SnapshotReader;
@@ -31,6 +32,15 @@ class InitiatorMetricsAutoConfiguration {
         ParticipantMetric metric = ParticipantMetric.INCOMPLETE_COMMITS;
         return registry -> commits.addListener(participant ->
                 metric.counter(registry, "participant", participant).increment());
+    }
+
+    @Bean
+    @ConditionalOnMissingBean(name = "concordatTransactionMeters")
+    MeterBinder concordatTransactionMeters(ObjectProvider<TransactionTimer> timer) {
+        return registry ->
+                timer.ifAvailable(bean -> bean.addListener((name, outcome, duration) -> ParticipantMetric.TRANSACTIONS
+                        .timer(registry, "name", name, "outcome", outcome)
+                        .record(duration)));
     }
 
     @Bean

@@ -10,6 +10,7 @@ import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.Prepare;
+import dev.concordat.participant.Propagation;
 import dev.concordat.verification.site.Applications;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
@@ -41,6 +42,7 @@ import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.dao.DuplicateKeyException;
+import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.web.client.RestClient;
 import tools.jackson.databind.json.JsonMapper;
@@ -206,6 +208,58 @@ class ExplainedAbortsIT {
                     "requested",
                     "a POST call to promotion failed with status 500 (in promotion, a statement failed with a lock timeout");
         }
+    }
+
+    @Test
+    void lockTimeoutNamesTheTransactionThatHoldsTheRow() {
+        int account = shop.newAccount();
+        shop.inTransaction(CHECKOUT, () -> {
+            shop.post(PROMOTION, "/add/" + account);
+            String holder =
+                    GlobalTransactionContext.current().orElseThrow().id().value();
+
+            Abort abort = abort(
+                    CHECKOUT.withPropagation(Propagation.REQUIRES_NEW), () -> shop.post(PROMOTION, "/add/" + account));
+
+            assertExplained(
+                    abort,
+                    "requested",
+                    "a lock timeout",
+                    "while it waited for a lock on account, held by transaction " + holder);
+        });
+    }
+
+    @Test
+    void explainsAReadTimeoutWhileTheCalleeWaitsForARow() {
+        int account = ledgers.newAccount();
+        SimpleClientHttpRequestFactory impatient = new SimpleClientHttpRequestFactory();
+        impatient.setReadTimeout(Duration.ofSeconds(3));
+        RestClient client = ledgers.bean(0, RestClient.class)
+                .mutate()
+                .requestFactory(impatient)
+                .build();
+        AtomicReference<String> id = new AtomicReference<>("");
+        ledgers.inTransaction(CHECKOUT, () -> {
+            ledgers.post(1, "/add/" + account);
+            String cause = "ledger-1 was waiting for a lock on account, held by transaction "
+                    + GlobalTransactionContext.current().orElseThrow().id();
+
+            Throwable thrown = catchThrowable(
+                    () -> ledgers.inTransaction(CHECKOUT.withPropagation(Propagation.REQUIRES_NEW), () -> {
+                        id.set(GlobalTransactionContext.current()
+                                .orElseThrow()
+                                .id()
+                                .value());
+                        client.post()
+                                .uri(ledgers.url(1) + "/add/" + account)
+                                .retrieve()
+                                .toBodilessEntity();
+                    }));
+
+            assertThat(thrown).hasStackTraceContaining(cause);
+            assertThat(logLine(Objects.requireNonNull(id.get()))).contains("got no response", cause);
+            assertThat(Applications.get("/v1/transactions/" + id.get())).contains(cause);
+        });
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -55,7 +56,7 @@ class MetricsPageTest {
                 .formatted(
                         metric.getName().replace('.', '_') + unit + (counter ? "_total" : ""),
                         metric.getName(),
-                        counter ? "counter" : "gauge",
+                        metric.getType().name().toLowerCase(Locale.ROOT),
                         tags,
                         metric.description());
     }

@@ -29,7 +29,8 @@ final class Branch {
                 request.vote(),
                 null,
                 request.instance(),
-                request.kind());
+                request.kind(),
+                request.name());
         this.vote = request.vote() == null ? null : Vote.fromWire(request.vote());
         if (request.callback() != null) {
             throw Problem.invalid("The in-memory coordinator sends no callbacks. Let the participant poll.");
@@ -133,7 +134,9 @@ final class Branch {
                 null,
                 instance(),
                 request.kind(),
-                waitsFor);
+                waitsFor,
+                request.name(),
+                null);
     }
 
     private String state(@Nullable Decision decision) {

@@ -13,6 +13,7 @@ import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.internal.AbortPrefix;
 import dev.concordat.protocol.internal.CallCount;
+import dev.concordat.protocol.internal.DisplayNames;
 import dev.concordat.protocol.internal.Origin;
 import dev.concordat.protocol.internal.OutcomeMarker;
 import dev.concordat.protocol.internal.TurnPrefix;
@@ -42,6 +43,7 @@ final class Transaction {
     private final Kind kind;
     private @Nullable String name;
     private @Nullable String initiator;
+    private @Nullable String label;
     private @Nullable Decision decision;
     private @Nullable AbortReason reason;
     private @Nullable Instant decidedAt;
@@ -69,10 +71,16 @@ final class Transaction {
 
     /** Adds the origin unless there is an initiator. A name that was given at the begin stays. */
     synchronized void addOrigin(@Nullable Origin origin) {
+        addLabel(origin == null ? null : origin.label());
         if (origin != null && initiator == null) {
             initiator = origin.initiator();
             name = name == null ? origin.name() : name;
         }
+    }
+
+    synchronized Transaction addLabel(@Nullable String text) {
+        label = label == null ? DisplayNames.label(text) : label;
+        return this;
     }
 
     boolean isOverdue() {
@@ -408,7 +416,11 @@ final class Transaction {
                 timeline(),
                 null,
                 null,
-                kind == Kind.ORDINARY ? null : Boolean.TRUE);
+                kind == Kind.ORDINARY ? null : Boolean.TRUE,
+                label,
+                null,
+                null,
+                null);
     }
 
     private String status() {

@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.docs.MeterDocumentation;
 import java.util.List;
 import java.util.function.Supplier;
@@ -93,6 +94,13 @@ public enum ParticipantMetric implements MeterDocumentation {
             "name",
             "handler",
             "exception"),
+    TRANSACTIONS(
+            "concordat.global.transactions",
+            Meter.Type.TIMER,
+            "Global transactions that this service began or resumed, by name and by outcome: committed, aborted, suspended or unknown. Names after the first 100 count as other",
+            "seconds",
+            "name",
+            "outcome"),
     ONE_PHASE_COMMITS(
             "concordat.commits.one.phase",
             Meter.Type.COUNTER,
@@ -175,6 +183,13 @@ public enum ParticipantMetric implements MeterDocumentation {
 
     public Counter counter(MeterRegistry registry, String... keysAndValues) {
         return Counter.builder(meterName)
+                .description(description)
+                .tags(keysAndValues)
+                .register(registry);
+    }
+
+    public Timer timer(MeterRegistry registry, String... keysAndValues) {
+        return Timer.builder(meterName)
                 .description(description)
                 .tags(keysAndValues)
                 .register(registry);

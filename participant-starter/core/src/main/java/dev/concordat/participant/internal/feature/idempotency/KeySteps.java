@@ -28,7 +28,7 @@ final class KeySteps implements ParticipantResource {
     /** Enlists a step, and gives it its vote if {@code store} returns true. Otherwise the caller must abort the saga. */
     static boolean run(BranchScope scope, Predicate<BranchKey> store) {
         BranchId step = scope.branches().local().openIn(StepIds.tagOf(NAME));
-        SagaContext.of(scope).orElseThrow().enlistStep(step);
+        SagaContext.of(scope).orElseThrow().enlistStep(step, "idempotency key");
         boolean stored = store.test(scope.key(step));
         if (stored) {
             scope.branches().local().recordVote(step, Vote.PREPARED);

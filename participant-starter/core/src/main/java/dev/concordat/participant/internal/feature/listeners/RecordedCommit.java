@@ -47,7 +47,7 @@ final class RecordedCommit {
                             clusters.get(scope.cluster()).client())
                     .acquire(
                             scope.transaction(),
-                            OriginHeader.of(scope.begunBy().toWire()),
+                            OriginHeader.of(scope.recordedOrigin()),
                             Duration.ZERO,
                             wait -> new TransactionLocksRequest(List.of(name), null, timeout, null, null));
             return reply.isOk() ? Optional.empty() : Optional.of(causeOf(reply));

@@ -118,8 +118,7 @@ public final class CoordinatorTransactionLocks implements TransactionLocks {
 
     /** A holder that stands in for the transaction in another cluster gets no heartbeats. */
     private static Map<String, String> headers(BranchScope scope, TransactionId holder) {
-        Map<String, String> headers =
-                new HashMap<>(OriginHeader.of(scope.begunBy().toWire()));
+        Map<String, String> headers = new HashMap<>(OriginHeader.of(scope.recordedOrigin()));
         if (holder.equals(scope.transaction())) {
             ScopeHeartbeat.announce(scope).ifPresent(terms -> headers.put(HeartbeatTerms.HEADER, terms.formatHeader()));
         }

@@ -84,7 +84,7 @@ public final class HeartbeatSender implements AutoCloseable {
         forEachPage(
                 ofCalls,
                 HeartbeatReport.MAX_HELD,
-                scope -> scope.begunBy().toWire(),
+                scope -> scope.recordedOrigin(),
                 (client, page) ->
                         client.broadcast(new HeartbeatReport(List.of(), page), aborts -> rollBack(page, aborts)));
     }

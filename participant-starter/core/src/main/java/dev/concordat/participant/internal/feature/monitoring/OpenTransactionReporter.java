@@ -3,10 +3,10 @@ package dev.concordat.participant.internal.feature.monitoring;
 import dev.concordat.participant.internal.coordinator.cluster.Cluster;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
-import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.protocol.internal.DisplayNames;
 import dev.concordat.protocol.internal.OpenReport;
+import dev.concordat.protocol.internal.Origin;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -62,15 +62,15 @@ public final class OpenTransactionReporter {
     }
 
     private static OpenReport.OpenTransaction describe(BranchScope scope) {
-        TransactionOrigin origin = scope.begunBy();
-        boolean known = !origin.equals(TransactionOrigin.UNKNOWN);
+        Origin origin = scope.recordedOrigin();
         return new OpenReport.OpenTransaction(
                 scope.transaction().value(),
-                known ? origin.service() : null,
-                known ? origin.method() : null,
+                origin == null ? null : origin.initiator(),
+                origin == null ? null : origin.name(),
                 scope.holders().instances().stream()
                         .limit(OpenReport.MAX_HOLDERS)
                         .map(DisplayNames::of)
-                        .toList());
+                        .toList(),
+                origin == null ? null : origin.label());
     }
 }

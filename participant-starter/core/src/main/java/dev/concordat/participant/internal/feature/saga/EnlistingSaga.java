@@ -11,6 +11,7 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.DisplayNames;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,13 +45,14 @@ final class EnlistingSaga implements SagaContext {
     }
 
     @Override
-    public void enlistStep(BranchId step) {
+    public void enlistStep(BranchId step, String name) {
         String refused = "the step " + step + " did not run, because ";
         scope.branches().globalAbortCause().ifPresent(cause -> {
             throw new BranchRefusedException(scope.transaction(), refused + "the saga must abort: " + cause.detail());
         });
-        SagaClient.Reply reply =
-                coordinators.enlist(scope.transaction(), BranchRequest.step(step.value(), participant.value()));
+        SagaClient.Reply reply = coordinators.enlist(
+                scope.transaction(),
+                BranchRequest.step(step.value(), participant.value()).named(DisplayNames.label(name)));
         if (reply.isOk()) {
             return;
         }

@@ -109,7 +109,7 @@ public final class Sagas implements TransactionFeature {
                 .begin(
                         scope.transaction(),
                         wireName(options.name()),
-                        scope.begunBy().toWire(),
+                        scope.recordedOrigin(),
                         timeout,
                         heartbeat);
         if (reply.isLost()) {

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.feature.tcc;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.feature.lock.PlaceholderBranches;
 import dev.concordat.participant.internal.jdbc.dialect.TccStore.State;
+import dev.concordat.participant.internal.transaction.branch.StepIds;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.PersistenceContexts;
 import dev.concordat.participant.internal.transaction.context.SagaContext;
@@ -88,7 +89,7 @@ final class TccTry {
     }
 
     private Enlistment enlist(Enlister enlister) {
-        String operation = "the TCC branch '" + method.name() + "'";
+        String operation = StepIds.operationOf(method.name());
         Optional<BranchId> repeated =
                 method.external() ? FailedTries.takeRepeated(scope, method, this::storableArguments) : Optional.empty();
         trying = repeated.isPresent();

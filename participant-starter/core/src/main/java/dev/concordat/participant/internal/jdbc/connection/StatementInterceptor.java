@@ -200,7 +200,14 @@ final class StatementInterceptor {
         }
         Exception translated = current.openBranch().translateFailure(e);
         if (!FailureSummary.followsEarlierFailure(translated)) {
-            current.scope().failures().record("a statement failed with " + FailureSummary.of(translated));
+            current.scope()
+                    .failures()
+                    .record("a statement failed with " + FailureSummary.of(translated)
+                            + current.openBranch()
+                                    .observedWait()
+                                    .filter(lock -> FailureSummary.endsWait(translated))
+                                    .map(lock -> " while it waited for " + lock)
+                                    .orElse(""));
         }
         current.afterStatement();
         try {

@@ -5,6 +5,7 @@ import java.sql.BatchUpdateException;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,13 @@ public final class FailureSummary {
     /** Whether the failure only follows from an earlier one in its transaction, which explains an abort better. */
     public static boolean followsEarlierFailure(Throwable failure) {
         return SqlStates.of(failure).equals(POSTGRES_IN_FAILED_TRANSACTION);
+    }
+
+    /** Whether the failure is a lock timeout, a statement timeout or a cancellation. */
+    public static boolean endsWait(Throwable failure) {
+        return failure instanceof SQLException sql
+                && (sql.getErrorCode() == MYSQL_LOCK_TIMEOUT
+                        || Set.of("55P03", "57014", "70100").contains(String.valueOf(sql.getSQLState())));
     }
 
     /** Describes why a branch could not vote or commit. A conflict with another transaction is marked as transient. */

@@ -145,4 +145,9 @@ public interface OpenBranch {
 
     /** Returns the statements for holding this transaction open between calls. */
     ConversationSql conversation();
+
+    /** Returns the lock for which the latest statement was seen waiting, with its holder if that is known. */
+    default Optional<String> observedWait() {
+        return Optional.empty();
+    }
 }

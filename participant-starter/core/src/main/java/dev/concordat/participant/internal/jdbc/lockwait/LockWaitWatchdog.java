@@ -129,7 +129,7 @@ public final class LockWaitWatchdog {
             return;
         }
         for (SlowStatement statement : slow) {
-            evaluate(statement, observed.get().waits());
+            evaluate(statement, observed.get());
         }
         if (currentReports != null && isReporting) {
             currentReports.send(
@@ -171,9 +171,17 @@ public final class LockWaitWatchdog {
     /** A statement that has run for a while, with the stamp that identifies it. */
     record SlowStatement(StatementWait branch, long stamp) {}
 
-    private void evaluate(SlowStatement statement, List<LockViews.Wait> waits) throws SQLException {
-        for (LockViews.Wait wait : waits) {
+    private void evaluate(SlowStatement statement, LockViews.Observation observed) throws SQLException {
+        for (LockViews.Wait wait : observed.waits()) {
             if (wait.backend() == statement.branch().backend()) {
+                statement
+                        .branch()
+                        .recordWait(
+                                wait.lockDescription()
+                                        + holderOf(wait, observed)
+                                                .map(holder -> ", held by " + holder)
+                                                .orElse(""),
+                                statement.stamp());
                 StatementWait.CancelReason reason = cancelReason(statement.branch(), wait);
                 if (reason != null) {
                     cancel(statement, reason);
@@ -181,6 +189,20 @@ public final class LockWaitWatchdog {
                 }
             }
         }
+    }
+
+    /** Names a transaction if it is prepared or open at this instance, and otherwise its session. */
+    private Optional<String> holderOf(LockViews.Wait wait, LockViews.Observation observed) {
+        return Optional.ofNullable(wait.holder())
+                .flatMap(Gid::branchOf)
+                .map(key -> "transaction " + key.transaction())
+                .or(() -> observed.blockingSessions().getOrDefault(wait.backend(), List.of()).stream()
+                        .findFirst()
+                        .map(session -> branches.stream()
+                                .filter(branch -> branch.backend() == session)
+                                .findFirst()
+                                .map(branch -> "transaction " + branch.key().transaction())
+                                .orElse("database session " + session)));
     }
 
     private static StatementWait.@Nullable CancelReason cancelReason(StatementWait branch, LockViews.Wait wait) {

@@ -5,6 +5,7 @@ import dev.concordat.protocol.TransactionId;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -34,6 +35,7 @@ public final class StatementWait {
     private @Nullable Runnable cancellation;
     private long changedAt = System.nanoTime();
     private @Nullable CancelReason cancelReason;
+    private @Nullable String observedWait;
 
     /** The reason why a statement was canceled. */
     public sealed interface CancelReason {
@@ -108,6 +110,7 @@ public final class StatementWait {
         running = statement;
         changedAt = System.nanoTime();
         cancelReason = null;
+        observedWait = null;
     }
 
     /** Replaces the next attempt to cancel the running statement. If that fails, later attempts use the driver. */
@@ -175,6 +178,16 @@ public final class StatementWait {
         } finally {
             cancelLock.unlock();
         }
+    }
+
+    /** Records what the statement with this stamp waits for. */
+    synchronized void recordWait(String description, long stamp) {
+        observedWait = changedAt == stamp ? description : observedWait;
+    }
+
+    /** Returns the lock for which the latest statement was last seen waiting, with its holder if that is known. */
+    public synchronized Optional<String> observedWait() {
+        return Optional.ofNullable(observedWait);
     }
 
     /** Returns why the latest statement was canceled; null if it was not. */

@@ -276,4 +276,9 @@ final class XaBranch implements OpenBranch {
     public ConversationSql conversation() {
         return transaction.conversation();
     }
+
+    @Override
+    public Optional<String> observedWait() {
+        return statementWait.observedWait();
+    }
 }

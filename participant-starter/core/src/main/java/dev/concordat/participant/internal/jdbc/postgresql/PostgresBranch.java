@@ -288,4 +288,9 @@ final class PostgresBranch implements OpenBranch {
     public ConversationSql conversation() {
         return CONVERSATION;
     }
+
+    @Override
+    public Optional<String> observedWait() {
+        return statementWait.observedWait();
+    }
 }

@@ -62,6 +62,7 @@ final class AnnotationConflicts {
             addFailureOf(location, () -> KeyExpression.parse(annotation, method, type));
             addFailureOf(location, () -> LockExpressions.parse(method, annotation.locks()));
             addFailureOf(location, () -> ResumeExpression.parse(method, annotation.resume()));
+            addFailureOf(location, () -> LabelExpression.parse(method, annotation.label()));
             // The definition of a lazy bean may name a supertype, which lacks the annotations of the bean's class.
             if ((exact || method.isDefault()) && !ReflectionUtils.isObjectMethod(method)) {
                 localTransactions
@@ -76,7 +77,7 @@ final class AnnotationConflicts {
                         new ExpressionNames(AopUtils.getMostSpecificMethod(method, type), exact ? type : null);
                 Stream.concat(
                                 Stream.of(annotation.locks()),
-                                Stream.of(annotation.idempotencyKey(), annotation.resume()))
+                                Stream.of(annotation.idempotencyKey(), annotation.resume(), annotation.label()))
                         .filter(text -> !text.isEmpty())
                         // An assignment may define a variable for the later expressions.
                         .takeWhile(text -> !text.replaceAll("'[^']*'", "").contains("="))

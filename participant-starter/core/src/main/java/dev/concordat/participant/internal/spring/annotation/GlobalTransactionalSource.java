@@ -39,10 +39,14 @@ final class GlobalTransactionalSource {
             Supplier<GlobalTransactionOptions> options,
             LockExpressions locks,
             @Nullable KeyExpression key,
-            @Nullable ResumeExpression resume) {
+            @Nullable ResumeExpression resume,
+            @Nullable LabelExpression label) {
 
         GlobalTransactionOptions forCall(Object target, @Nullable Object[] arguments) {
             GlobalTransactionOptions keyed = key == null ? options.get() : key.apply(options.get(), target, arguments);
+            if (label != null) {
+                keyed = keyed.withLabel(label.evaluate(target, arguments));
+            }
             if (resume != null) {
                 keyed = keyed.withResume(resume.evaluate(target, arguments));
             }
@@ -71,7 +75,8 @@ final class GlobalTransactionalSource {
                                 options(annotation, type.getSimpleName() + "." + method.getName(), durations))::obtain,
                         LockExpressions.parse(method, annotation.locks()),
                         KeyExpression.parse(annotation, method, type),
-                        ResumeExpression.parse(method, annotation.resume())));
+                        ResumeExpression.parse(method, annotation.resume()),
+                        LabelExpression.parse(method, annotation.label())));
     }
 
     static @Nullable GlobalTransactional annotationOf(Method called, Class<?> type) {

@@ -13,7 +13,19 @@ public final class StepIds {
     private static final String MARKER = "0s.";
     private static final Pattern TURN = Pattern.compile("(?:r(\\d{1,9})\\.)?(?:t(\\d{1,9})\\.)?.*");
 
+    private static final String TRY = "the TCC branch '";
+
     private StepIds() {}
+
+    /** Returns how messages describe the try of the TCC branch with this name. */
+    public static String operationOf(String name) {
+        return TRY + name + "'";
+    }
+
+    /** Returns the name of a step: that of its TCC branch, or else its whole operation. */
+    public static String nameIn(String operation) {
+        return operation.startsWith(TRY) ? operation.substring(TRY.length(), operation.length() - 1) : operation;
+    }
 
     /** Whether the resource's branches are steps in a saga. TCC tries and held messages keep no locks, so they may stay open for days. */
     public static boolean isStepResource(String name) {

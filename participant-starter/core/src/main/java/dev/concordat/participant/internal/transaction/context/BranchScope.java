@@ -10,6 +10,7 @@ import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.Origin;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
@@ -55,6 +56,7 @@ public final class BranchScope {
     private final ThreadOrigin origin = new ThreadOrigin(new WeakReference<>(this), null);
     private volatile ScopePolicy policy = ScopePolicy.DEFAULT;
     private volatile TransactionOrigin begunBy = TransactionOrigin.UNKNOWN;
+    private volatile @Nullable String label;
     private volatile boolean beganInOwnWork;
     private volatile boolean hasRead;
     private volatile @Nullable SnapshotHeader snapshot;
@@ -191,6 +193,16 @@ public final class BranchScope {
     /** Returns the service and the method that began the transaction. */
     public TransactionOrigin begunBy() {
         return begunBy;
+    }
+
+    /** Returns the origin with the label, which only the initiator has, for the coordinators' record; null if it is unknown. */
+    public @Nullable Origin recordedOrigin() {
+        Origin wire = begunBy.toWire();
+        return wire == null || label == null ? wire : wire.withLabel(label);
+    }
+
+    public void setLabel(@Nullable String businessKey) {
+        label = businessKey;
     }
 
     public void setBegunBy(TransactionOrigin initiator) {

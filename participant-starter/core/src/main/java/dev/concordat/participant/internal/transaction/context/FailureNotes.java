@@ -12,9 +12,34 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FailureNotes {
 
+    /** Part of the sentence about a call that was sent and not answered, here or at a called service. */
+    public static final String NO_RESPONSE = "got no response";
+
     private record Note(String sentence, @Nullable Object request) {}
 
     private final AtomicReference<@Nullable Note> last = new AtomicReference<>();
+
+    private volatile @Nullable String lockWaits;
+
+    /** Whether the last failure is a call without a response, and its cause has not been looked up. */
+    public boolean hasUnexplainedSilence() {
+        return lockWaits == null
+                && last().filter(failure -> failure.contains(NO_RESPONSE)).isPresent();
+    }
+
+    /** Records the locks for which the transaction's calls wait; empty if there are none. */
+    public void setLockWaits(String sentence) {
+        lockWaits = sentence;
+    }
+
+    /** Returns the text, followed by the recorded lock waits. */
+    public String withLockWaits(String text) {
+        return text + lockWaits().map(waits -> "; " + waits).orElse("");
+    }
+
+    public Optional<String> lockWaits() {
+        return Optional.ofNullable(lockWaits).filter(waits -> !waits.isEmpty());
+    }
 
     public void record(String sentence) {
         last.set(new Note(sentence, null));
@@ -52,8 +77,11 @@ public final class FailureNotes {
                 + last().filter(failure -> !sentence.contains(failure))
                         .map(failure -> " (last failure: " + failure + ")")
                         .orElse("");
-        return thrown == null || sentence.contains(" threw " + thrown.getClass().getName())
-                ? text
-                : text + ", and the method threw " + thrown.getClass().getName();
+        return withLockWaits(
+                thrown == null
+                                || sentence.contains(
+                                        " threw " + thrown.getClass().getName())
+                        ? text
+                        : text + ", and the method threw " + thrown.getClass().getName());
     }
 }

@@ -12,7 +12,7 @@ public interface SagaContext extends ScopeExtension {
     }
 
     /** Enlists a step whose work is about to begin. Throws {@code BranchRefusedException} unless the coordinators confirm it. */
-    void enlistStep(BranchId step);
+    void enlistStep(BranchId step, String name);
 
     /** Makes the cancels wait for the rollback of a branch that holds locks. A failure makes the saga rollback-only. */
     void guard(BranchId branch);

@@ -75,7 +75,7 @@ public final class BackgroundAborts {
                         .computeIfAbsent(cluster, key -> new AbortRetries(key.client()))
                         .add(
                                 scope.transaction(),
-                                scope.begunBy().toWire(),
+                                scope.recordedOrigin(),
                                 reason,
                                 branches,
                                 scope.timeLeft().plus(RESEND_MARGIN),

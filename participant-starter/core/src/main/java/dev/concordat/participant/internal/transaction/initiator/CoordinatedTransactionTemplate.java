@@ -152,6 +152,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         @Override
         public void configure(BranchScope scope) {
             scope.setPolicy(policy, inSubmittedTask);
+            scope.setLabel(options.label());
             scope.setBegunBy(
                     new TransactionOrigin(scope.branches().participant().value(), nameOf(rules)));
         }

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.transaction.initiator;
 
+import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.UnknownOutcomeException;
@@ -180,6 +181,10 @@ public final class Initiator {
             markTimedOut(scope);
         }
         scope.branches().setRollbackOnly(AbortCode.REQUESTED, scope.failures().describe("the method", cause));
+        RemoteLockWaits.lookUp(scope, coordinators(scope));
+        scope.failures()
+                .lockWaits()
+                .ifPresent(waits -> cause.addSuppressed(new BranchRefusedException(scope.transaction(), waits)));
         abortLog.write(scope, scope.branches().rollbackCause().orElseThrow(), cause);
         scope.enlistments().endAll(HeldEnlistment.Outcome.ABORTED);
         CompletionIntent intent = scope.branches().sealForCompletion();
@@ -212,7 +217,11 @@ public final class Initiator {
                 return;
             } else if (step instanceof CompletionPlan.Step.Aborted aborted) {
                 abortLog.write(scope, causeOf(scope, aborted), null);
-                throw new GlobalTransactionAbortedException(id, aborted.reason(), aborted.detail(), null);
+                throw new GlobalTransactionAbortedException(
+                        id,
+                        aborted.reason(),
+                        aborted.detail() == null ? null : scope.failures().withLockWaits(aborted.detail()),
+                        null);
             } else if (step instanceof CompletionPlan.Step.Unknown unknown) {
                 throw new UnknownOutcomeException(id, unknown.detail(), null);
             } else if (step instanceof CompletionPlan.Step.Completed) {
@@ -252,7 +261,7 @@ public final class Initiator {
             reply = coordinators(scope)
                     .commit(
                             scope.transaction(),
-                            scope.begunBy().toWire(),
+                            scope.recordedOrigin(),
                             branches,
                             scope.branches().receipts(),
                             settings.decisionBudget(),
@@ -332,6 +341,7 @@ public final class Initiator {
 
     private CompletionPlan.Step abort(BranchScope scope, CompletionPlan.Step.Abort step, @Nullable Throwable thrown) {
         CompletionIntent.Abort abort = step.abort();
+        RemoteLockWaits.lookUp(scope, coordinators(scope));
         String reason = recordedReason(scope, abort.cause(), thrown);
         List<BranchRequest> branches = abort.branches();
         for (Completion completion : Completion.of(scope)) {
@@ -344,7 +354,7 @@ public final class Initiator {
         CommitReply reply = NO_REPLY;
         try {
             reply = coordinators(scope)
-                    .abort(scope.transaction(), scope.begunBy().toWire(), reason, branches, settings.abortBudget());
+                    .abort(scope.transaction(), scope.recordedOrigin(), reason, branches, settings.abortBudget());
         } finally {
             if (!AbortRetries.isDecision(reply)) {
                 aborts.add(scope, reason, branches, reply);

@@ -9,6 +9,7 @@ import dev.concordat.participant.internal.transaction.branch.CalleeFailure;
 import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.FailureNotes;
 import dev.concordat.participant.internal.transaction.context.ScopeExtension;
 import dev.concordat.participant.internal.transaction.context.ScopeHeartbeat;
 import dev.concordat.participant.internal.transaction.context.Signatures;
@@ -343,7 +344,8 @@ public final class EnlistedCall implements OutgoingCall {
     @Override
     public void onNoResponse(String problem) {
         if (end()) {
-            String summary = describe((isUnconnected() ? "could not connect (" : "got no response (") + problem + ")");
+            String summary = describe(
+                    (isUnconnected() ? "could not connect (" : FailureNotes.NO_RESPONSE + " (") + problem + ")");
             scope.failures().record(summary, request);
             markLost("no response from " + knownCallee() + ": " + problem, summary);
         }

@@ -81,7 +81,7 @@ public final class ScopeEnlister implements Enlister {
         }
         BranchId step = scope.branches().local().openIn(StepIds.tagOf(resource));
         try {
-            saga.enlistStep(step);
+            saga.enlistStep(step, StepIds.nameIn(operation));
         } catch (RuntimeException e) {
             scope.branches().local().recordRollback(step, LocalWorkResolver.of(operation));
             throw e;
