@@ -1279,7 +1279,7 @@ paths:
         in: query
         required: false
         schema:
-          $ref: "#/components/schemas/TransactionStatus"
+          $ref: "#/components/schemas/ListedStatus"
       - name: participant
         in: query
         required: false
@@ -1743,6 +1743,33 @@ paths:
             application/problem+json:
               schema:
                 $ref: "#/components/schemas/Problem"
+  /v1/transactions/{id}/waits:
+    get:
+      tags:
+      - Locks
+      summary: List the database locks for which a transaction waits
+      description: "As its participants have reported them in the last second. A wait\
+        \ is reported after 250 ms. Roles: client, viewer, operator."
+      operationId: waits
+      parameters:
+      - name: id
+        in: path
+        required: true
+        schema:
+          type: string
+      responses:
+        "200":
+          description: the waits
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/CurrentWaits"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
   /v1/undecided:
     get:
       tags:
@@ -1859,6 +1886,16 @@ components:
           type: string
       required:
       - items
+    ActionResult:
+      type: string
+      enum:
+      - done
+      - unchanged
+      - refused
+      - failed
+      - unknown
+      examples:
+      - done
     ActionView:
       type: object
       examples:
@@ -1889,7 +1926,7 @@ components:
         reason:
           type: string
         result:
-          type: string
+          $ref: "#/components/schemas/ActionResult"
         detail:
           type: string
       required:
@@ -2133,7 +2170,7 @@ components:
         name:
           type: string
         stepState:
-          type: string
+          $ref: "#/components/schemas/StepState"
       required:
       - attempts
       - branch
@@ -2334,6 +2371,31 @@ components:
             $ref: "#/components/schemas/GroupedAnswer"
       required:
       - answers
+    CurrentWait:
+      type: object
+      examples:
+      - participant: bank-a
+      properties:
+        participant:
+          type: string
+        tables:
+          type: string
+        holder:
+          type: string
+      required:
+      - participant
+    CurrentWaits:
+      type: object
+      examples:
+      - items:
+        - participant: bank-a
+      properties:
+        items:
+          type: array
+          items:
+            $ref: "#/components/schemas/CurrentWait"
+      required:
+      - items
     CutOrder:
       type: object
       examples:
@@ -2889,6 +2951,17 @@ components:
       - instance
       - participant
       - url
+    ListedStatus:
+      type: string
+      enum:
+      - active
+      - committing
+      - committed
+      - aborting
+      - aborted
+      - suspended
+      examples:
+      - active
     ListedVote:
       type: string
       enum:
@@ -3608,6 +3681,20 @@ components:
           format: int64
       required:
       - snapshotIndex
+    StepState:
+      type: string
+      enum:
+      - started
+      - done
+      - failed
+      - confirming
+      - confirmed
+      - cancelling
+      - cancelled
+      - hazard
+      - resolved-by-operator
+      examples:
+      - started
     SuspendRequest:
       type: object
       examples:

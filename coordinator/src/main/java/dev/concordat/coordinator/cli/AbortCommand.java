@@ -4,8 +4,10 @@ import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.coordinator.cli.client.Paragraph;
+import dev.concordat.coordinator.cli.client.TransactionReader;
 import dev.concordat.protocol.AbortRequest;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.TransactionView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -25,6 +27,8 @@ import tools.jackson.databind.json.JsonMapper;
             "Never undoes a commit, and may be repeated. An initiator that is still running fails when it tries to commit."
         })
 final class AbortCommand implements ShellCommand {
+
+    private static final int SERVER_ERROR = 500;
 
     @Parameters(paramLabel = "ID", arity = "1..*", description = "a transaction id, as listed by status")
     private List<String> ids = new ArrayList<>();
@@ -59,14 +63,28 @@ final class AbortCommand implements ShellCommand {
         CoordinatorResponse response = found.isProblem() && found.slug().equals("outcome-forgotten")
                 ? found
                 : session.coordinators().post("v1/transactions/" + id + "/abort", "transaction", body);
+        if (response.status() >= SERVER_ERROR) {
+            // The abort may have been applied, so this is no refusal.
+            throw response.failure();
+        }
         return response.isProblem()
                 ? new Result(
                         id.value(), false, String.valueOf(response.failure().getMessage()))
-                : new Result(
-                        id.value(),
-                        true,
-                        response.body().has("saga")
-                                ? "Aborted. Its steps are cancelled, last first."
-                                : "Aborted. Participants roll back at their next inquiry.");
+                : new Result(id.value(), true, describe(TransactionReader.view(response.body())));
+    }
+
+    /** An id that no service knows is aborted too, and may be a typo. */
+    private static String describe(TransactionView view) {
+        if (view.saga() != null) {
+            return view.completedAt() == null
+                    ? "Aborted. Its steps are being cancelled, last first."
+                    : "Aborted. No step is left to cancel.";
+        }
+        boolean hadNoWork = view.branches().isEmpty()
+                && view.initiator() == null
+                && List.of().equals(view.participants());
+        return hadNoWork
+                ? "Aborted, although no service has reported work in it to this node."
+                : "Aborted. Participants roll back at their next inquiry.";
     }
 }

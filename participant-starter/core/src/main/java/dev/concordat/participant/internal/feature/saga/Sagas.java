@@ -106,12 +106,7 @@ public final class Sagas implements TransactionFeature {
         Duration timeout = Duration.ofMillis(Math.max(1, scope.timeLeft().toMillis()));
         HeartbeatTerms heartbeat = termsIn(clusters.get(scope.cluster()));
         SagaClient.Reply reply = coordinators(scope)
-                .begin(
-                        scope.transaction(),
-                        wireName(options.name()),
-                        scope.recordedOrigin(),
-                        timeout,
-                        heartbeat);
+                .begin(scope.transaction(), wireName(options.name()), scope.recordedOrigin(), timeout, heartbeat);
         if (reply.isLost()) {
             clusters.get(scope.cluster()).recordFailure();
         }
