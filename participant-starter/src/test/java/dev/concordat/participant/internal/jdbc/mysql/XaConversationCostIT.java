@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.internal.jdbc.ConversationCostContract;
 import dev.concordat.participant.internal.jdbc.RoundTripCounter;
@@ -12,6 +13,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.BadSqlGrammarException;
 
 /** Counts the round trips of a conversation on MariaDB or MySQL. */
 @Tag("mysql")
@@ -23,7 +25,7 @@ class XaConversationCostIT extends ConversationCostContract {
     private final RoundTripCounter wire =
             new RoundTripCounter(MySqlServer.shared().port());
     private final XaFixture fixture =
-            new XaFixture(wire.before(MySqlServer.shared().createDatabase()));
+            XaFixture.withDedicatedPool(wire.before(MySqlServer.shared().createDatabase()));
     private final XaFixture other = new XaFixture(fixture.database, fixture.database, XaFixture.OWNER, "i-2");
 
     XaConversationCostIT() throws IOException {}
@@ -62,11 +64,11 @@ class XaConversationCostIT extends ConversationCostContract {
 
     /**
      * The driver switches auto-commit off in the first call, and on again after the vote. MySQL has no compound
-     * statements, so each statement is a round trip. The commit first checks the server's role.
+     * statements, so its vote switches several statements in one text on and off. The commit first checks the server's role.
      */
     @Override
     protected Cost expected() {
-        return MySqlServer.shared().isMariaDb() ? new Cost(4, 2, 2, 3) : new Cost(5, 2, 5, 2);
+        return MySqlServer.shared().isMariaDb() ? new Cost(4, 2, 2, 3) : new Cost(5, 2, 4, 1);
     }
 
     /** The query needs the isolation level READ UNCOMMITTED. */
@@ -76,7 +78,15 @@ class XaConversationCostIT extends ConversationCostContract {
     }
 
     @Test
+    void applicationCannotSendSeveralStatementsAfterAVote() {
+        fixture.resource.commit(fixture.prepare("voted"));
+
+        // The pool lends this thread the connection that it has just returned.
+        assertThatThrownBy(() -> fixture.jdbc.execute("select 1; select 2")).isInstanceOf(BadSqlGrammarException.class);
+    }
+
+    @Test
     void branchSendsAFixedNumberOfStatements() {
-        assertThat(countInBranch(STATEMENT)).isEqualTo(MySqlServer.shared().isMariaDb() ? 20 : 14);
+        assertThat(countInBranch(STATEMENT)).isEqualTo(MySqlServer.shared().isMariaDb() ? 20 : 15);
     }
 }

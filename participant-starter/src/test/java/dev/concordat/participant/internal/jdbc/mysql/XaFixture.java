@@ -15,6 +15,9 @@ import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
+import dev.concordat.participant.internal.jdbc.pool.ApplicationPool;
+import dev.concordat.participant.internal.jdbc.pool.DedicatedPool;
+import dev.concordat.participant.internal.jdbc.pool.Login;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
@@ -55,9 +58,25 @@ final class XaFixture implements AutoCloseable {
 
     /** The application's pool connects to {@code application}, which is the same database by another route. */
     XaFixture(Database database, Database application, Gid.Owner owner, String instance) {
+        this(database, application, owner, instance, pool(database));
+    }
+
+    /** Gives phase two a pool of the starter's own, as in a service. */
+    static XaFixture withDedicatedPool(Database database) {
+        try (HikariDataSource template = pool(database)) {
+            ApplicationPool application = ApplicationPool.of(template).orElseThrow();
+            Login login = application.login();
+            DedicatedPool dedicated = DedicatedPool.create(
+                    new DedicatedPool.Settings("phase-two", 4, 0, Duration.ofSeconds(30)), application, () -> login);
+            return new XaFixture(database, database, OWNER, "i-1", (HikariDataSource) dedicated);
+        }
+    }
+
+    private XaFixture(
+            Database database, Database application, Gid.Owner owner, String instance, HikariDataSource phaseTwo) {
         this.database = database;
         this.pool = pool(application);
-        this.phaseTwo = pool(database);
+        this.phaseTwo = phaseTwo;
         this.plain = new JdbcTemplate(phaseTwo);
         try {
             new MySqlDialect().fence(phaseTwo).create();

@@ -289,7 +289,7 @@ class XaPhaseTwoIT {
 
     /** A local transaction has one COMMIT in place of these, and the driver's own statements are the same in both. */
     @Test
-    void phaseOneTakesTwoRoundTripsOnMariaDbAndFourOnMySql() throws IOException, SQLException {
+    void phaseOneTakesAFixedNumberOfRoundTrips() throws IOException, SQLException {
         try (RoundTripCounter trips = new RoundTripCounter(MySqlServer.shared().port());
                 XaFixture counted =
                         new XaFixture(fixture.database, trips.before(fixture.database), XaFixture.OWNER, "i-1");
@@ -309,7 +309,8 @@ class XaPhaseTwoIT {
 
             int branch = trips.during(() -> Callee.prepareEarly(key, () -> transaction.accept("second")));
 
-            assertThat(branch - (local - 1)).isEqualTo(MySqlServer.shared().isMariaDb() ? 2 : 4);
+            int onMySql = fixture.database.url().startsWith("jdbc:mysql:") ? 4 : 6;
+            assertThat(branch - (local - 1)).isEqualTo(MySqlServer.shared().isMariaDb() ? 2 : onMySql);
             assertThat(fixture.inDoubt()).hasSize(2);
         }
     }

@@ -130,7 +130,7 @@ final class MySqlBranchStore implements BranchStore {
         String xid = Xid.of(gid, database.schema()).sql();
         String sql = "begin not atomic declare continue handler for " + MySqlErrors.XA_UNKNOWN
                 + " begin end; xa commit " + xid + "; xa rollback " + xid + "; end";
-        database.writeOnPrimary(connection -> MySqlDatabase.execute(connection, sql));
+        database.executeOnPrimary(sql);
     }
 
     private PhaseTwoPlan.Effect finish(String command, Gid gid) {
@@ -138,7 +138,7 @@ final class MySqlBranchStore implements BranchStore {
             String sql = command + Xid.of(gid, database.schema()).sql();
             // A backup's lock delays all other commits too. Waiting here finishes the branch as soon as it is released.
             return LockWaits.repeat(() -> {
-                database.writeOnPrimary(connection -> MySqlDatabase.execute(connection, sql));
+                database.executeOnPrimary(sql);
                 return PhaseTwoPlan.Effect.DONE;
             });
         } catch (DataAccessException e) {

@@ -122,22 +122,66 @@ final class MySqlDatabase {
      */
     void writeOnPrimary(Write write) {
         jdbc.execute((ConnectionCallback<Boolean>) connection -> {
-            PhysicalConnection checked = PhysicalConnection.find(connection);
-            Sessions.Session session = sessions.of(checked);
-            if (leaveIfReplica(connection)) {
-                throw new SQLException("The database is read-only or a replica", SqlStates.READ_ONLY_TRANSACTION);
-            }
-            // Connector/J returns to the first of several hosts after any statement.
-            if (checked != null && !session.equals(sessions.of(PhysicalConnection.find(connection)))) {
-                throw new SQLException("The driver has switched to another server", "08006");
-            }
-            if (!session.onPrimary) {
-                epoch.incrementAndGet();
-                session.onPrimary = true;
-            }
+            requirePrimary(connection);
             write.execute(connection);
             return true;
         });
+    }
+
+    /** Like {@link #writeOnPrimary}, for one statement. A session that has passed one check sends later ones with the statement. */
+    void executeOnPrimary(String sql) {
+        // MariaDB turns the error of a DO statement into a warning.
+        boolean isMariaDb = isMariaDb();
+        jdbc.execute((ConnectionCallback<Boolean>) connection -> {
+            PhysicalConnection physical = PhysicalConnection.find(connection);
+            if (sessions.of(physical).acceptsSeveralStatements && tryWithCheck(connection, sql)) {
+                return true;
+            }
+            Sessions.Session session = requirePrimary(connection);
+            // The application's statements never reach a dedicated pool.
+            session.acceptsSeveralStatements = physical != null
+                    && !isMariaDb
+                    && !physical.hasSeveralHosts()
+                    && (physical.alwaysAcceptsSeveralStatements()
+                            || (dataSource.isWrapperFor(DedicatedPool.class)
+                                    && physical.tryAcceptSeveralStatements(true)));
+            execute(connection, sql);
+            return true;
+        });
+    }
+
+    /** Returns false if the statement has not run: the server is a replica, or a batch has made the driver switch such texts off. */
+    private boolean tryWithCheck(Connection connection, String sql) throws SQLException {
+        Sessions.Session session = sessions.of(PhysicalConnection.find(connection));
+        try {
+            update(connection, StatementSequence.failIf(IS_REPLICA) + "; " + sql);
+        } catch (SQLException e) {
+            if (MySqlErrors.of(e) == MySqlErrors.OUT_OF_RANGE || MySqlErrors.of(e) == MySqlErrors.SYNTAX) {
+                return false;
+            }
+            throw e;
+        }
+        if (!session.equals(sessions.of(PhysicalConnection.find(connection)))) {
+            epoch.incrementAndGet();
+        }
+        return true;
+    }
+
+    private Sessions.Session requirePrimary(Connection connection) throws SQLException {
+        PhysicalConnection checked = PhysicalConnection.find(connection);
+        Sessions.Session session = sessions.of(checked);
+        if (leaveIfReplica(connection)) {
+            throw new SQLException("The database is read-only or a replica", SqlStates.READ_ONLY_TRANSACTION);
+        }
+        // Connector/J returns to the first of several hosts after any statement.
+        if (checked != null && !session.equals(sessions.of(PhysicalConnection.find(connection)))) {
+            throw new SQLException("The driver has switched to another server", "08006");
+        }
+        if (!session.onPrimary) {
+            epoch.incrementAndGet();
+            session.onPrimary = true;
+        }
+        return session;
     }
 
     /** Returns whether the server is a replica. If so, closes the sessions to it, because the URL may lead to the primary by now. */

@@ -10,7 +10,9 @@ final class MySqlErrors {
     static final int RECORD_CHANGED = 1020;
     static final int DATABASE_DENIED = 1044;
     static final int NO_DATABASE = 1046;
+    static final int UNKNOWN_COMMAND = 1047;
     static final int DUPLICATE_KEY = 1062;
+    static final int SYNTAX = 1064;
     static final int TABLE_DENIED = 1142;
     static final int COLUMN_DENIED = 1143;
     static final int NO_TABLE = 1146;
@@ -30,6 +32,7 @@ final class MySqlErrors {
     static final int XA_TIMED_OUT = 1613;
     static final int XA_DEADLOCK = 1614;
     static final int SIGNAL = 1644;
+    static final int OUT_OF_RANGE = 1690;
     static final int MIXED_ENGINES = 1785;
     static final int READ_ONLY = 1792;
     static final int LOCK_NOWAIT = 3572;

@@ -1,6 +1,9 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
+import com.mysql.cj.NativeSession;
+import com.mysql.cj.conf.PropertyKey;
 import com.mysql.cj.jdbc.JdbcConnection;
+import com.mysql.cj.jdbc.exceptions.SQLExceptionsMapping;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
@@ -8,7 +11,7 @@ import org.mariadb.jdbc.client.socket.Writer;
 import org.mariadb.jdbc.export.HaMode;
 import org.springframework.util.ClassUtils;
 
-/** The connection of one of the two drivers. No method sends anything. */
+/** The connection of one of the two drivers. A method sends nothing unless it says so. */
 interface PhysicalConnection {
 
     /** The status flag of a session in the SQL mode of this name. */
@@ -52,6 +55,14 @@ interface PhysicalConnection {
 
     /** Whether one broken connection makes the driver avoid its host in all connections of the JVM. */
     default boolean deniesHosts() {
+        return false;
+    }
+
+    /** Whether the URL lets the session accept several statements in one text. */
+    boolean alwaysAcceptsSeveralStatements();
+
+    /** Switches that for this session, in one round trip. Returns false if the driver or a proxy cannot. */
+    default boolean tryAcceptSeveralStatements(boolean accept) throws SQLException {
         return false;
     }
 
@@ -115,6 +126,11 @@ interface PhysicalConnection {
         @Override
         public boolean hasSeveralHosts() {
             return driver.getContext().getConf().addresses().size() > 1;
+        }
+
+        @Override
+        public boolean alwaysAcceptsSeveralStatements() {
+            return driver.getContext().getConf().allowMultiQueries();
         }
 
         @Override
@@ -189,6 +205,37 @@ interface PhysicalConnection {
         @SuppressWarnings("ReferenceEquality") // A connection to one host is its own active connection.
         public boolean hasSeveralHosts() {
             return driver.getActiveMySQLConnection() != driver;
+        }
+
+        @Override
+        public boolean alwaysAcceptsSeveralStatements() {
+            return session.getPropertySet()
+                    .getBooleanProperty(PropertyKey.allowMultiQueries)
+                    .getValue();
+        }
+
+        @Override
+        public boolean tryAcceptSeveralStatements(boolean accept) throws SQLException {
+            if (!(session instanceof NativeSession server)) {
+                return false;
+            }
+            try {
+                if (accept) {
+                    server.enableMultiQueries();
+                } else {
+                    server.disableMultiQueries();
+                }
+                return true;
+            } catch (RuntimeException e) {
+                SQLException failure = SQLExceptionsMapping.translateException(e);
+                if (failure.getErrorCode() == MySqlErrors.UNKNOWN_COMMAND) {
+                    return false;
+                }
+                // The driver has not seen this failure, and would read the missing response as that of the next
+                // statement.
+                closeSocket();
+                throw failure;
+            }
         }
 
         @Override

@@ -28,6 +28,9 @@ final class Sessions {
         /** Whether phase two has found that the server is no replica. */
         volatile boolean onPrimary;
 
+        /** Whether phase two can send its check of the server's role in one text with a statement. */
+        volatile boolean acceptsSeveralStatements;
+
         volatile @Nullable Login login;
 
         private Session(long id) {

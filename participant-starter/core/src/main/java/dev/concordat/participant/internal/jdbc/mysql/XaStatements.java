@@ -3,7 +3,6 @@ package dev.concordat.participant.internal.jdbc.mysql;
 import dev.concordat.protocol.internal.XaName;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,8 +10,8 @@ import java.util.List;
 
 /**
  * Sends the XA statements of one branch. A failed statement does not fail the transaction, so each must have succeeded
- * before the next is sent. A JDBC batch does not ensure that; a compound statement, which only MariaDB runs outside
- * stored programs, does.
+ * before the next one runs. A JDBC batch does not ensure that. A {@link StatementSequence} does, and so does a compound
+ * statement, which only MariaDB runs outside stored programs.
  */
 final class XaStatements {
 
@@ -20,10 +19,13 @@ final class XaStatements {
     private static final String SAVEPOINT = "savepoint concordat_engines";
 
     private static final String ROLLBACK_TO_SAVEPOINT = "rollback to " + SAVEPOINT;
-    private static final List<String> ENGINE_CHECK = List.of(
+    private static final List<String> MARIADB_ENGINE_CHECK = List.of(
             "declare exit handler for " + MySqlErrors.INCOMPLETE_ROLLBACK + " signal sqlstate '45000'",
             SAVEPOINT,
             ROLLBACK_TO_SAVEPOINT);
+
+    private static final List<String> MYSQL_ENGINE_CHECK =
+            List.of(SAVEPOINT, ROLLBACK_TO_SAVEPOINT, StatementSequence.FAIL_ON_WARNING);
 
     private final boolean mariaDb;
     private final String xid;
@@ -81,37 +83,27 @@ final class XaStatements {
     /**
      * Runs the writes to the fence table, and then the command that prepares or commits the transaction.
      *
-     * @param checkEngines whether to fail after a write to a non-transactional table; costs MySQL two more round trips
+     * @param checkEngines whether to fail after a write to a non-transactional table
      */
     void end(Connection connection, List<String> writes, boolean checkEngines, String command) throws SQLException {
+        List<String> statements = new ArrayList<>();
+        if (checkEngines) {
+            statements.addAll(mariaDb ? MARIADB_ENGINE_CHECK : MYSQL_ENGINE_CHECK);
+        }
+        statements.addAll(writes);
+        statements.add("xa end " + xid);
+        statements.add(command);
+        statements.addAll(afterEnd);
         if (mariaDb) {
-            List<String> statements = new ArrayList<>(checkEngines ? ENGINE_CHECK : List.of());
-            statements.addAll(writes);
-            statements.add("xa end " + xid);
-            statements.add(command);
-            statements.addAll(afterEnd);
             MySqlDatabase.execute(connection, compound(statements));
             return;
         }
-        try (Statement statement = MySqlDatabase.createStatement(connection)) {
-            if (checkEngines) {
-                requireTransactional(statement);
-            }
-            for (String write : writes) {
-                statement.executeUpdate(write);
-            }
-            statement.execute("xa end " + xid);
-            statement.execute(command);
-        }
-    }
-
-    private static void requireTransactional(Statement statement) throws SQLException {
-        statement.execute(SAVEPOINT);
-        statement.execute(ROLLBACK_TO_SAVEPOINT);
-        for (SQLWarning warning = statement.getWarnings(); warning != null; warning = warning.getNextWarning()) {
-            if (warning.getErrorCode() == MySqlErrors.INCOMPLETE_ROLLBACK) {
-                throw new SQLException(warning.getMessage(), "45000", MySqlErrors.SIGNAL);
-            }
+        try {
+            StatementSequence.send(connection, statements);
+        } catch (SQLException e) {
+            throw MySqlErrors.of(e) == MySqlErrors.OUT_OF_RANGE
+                    ? new SQLException("A non-transactional table was written", "45000", MySqlErrors.SIGNAL)
+                    : e;
         }
     }
 
