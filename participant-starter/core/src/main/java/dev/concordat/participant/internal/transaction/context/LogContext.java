@@ -1,9 +1,11 @@
 package dev.concordat.participant.internal.transaction.context;
 
 import java.lang.ref.WeakReference;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.WeakHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
 
@@ -19,8 +21,14 @@ public record LogContext(String key) {
 
     static final LogContext DEFAULT = new LogContext(KEY);
 
+    /** Each has its own lock, so that different transactions rarely share one. */
+    private static final int STRIPES = 61;
+
     /** The ids that a logging context may still hold. They are not kept by thread, because task decorators copy the context. */
-    private static final Map<String, WeakReference<String>> OWN_VALUES = new WeakHashMap<>();
+    private static final List<Map<String, WeakReference<String>>> OWN_VALUES =
+            Stream.<Map<String, WeakReference<String>>>generate(WeakHashMap::new)
+                    .limit(STRIPES)
+                    .toList();
 
     /** Sets the scope's id until the result is closed. Without a scope, or in a read-only one, the key is absent. */
     public BranchScope.Binding bind(@Nullable BranchScope scope) {
@@ -45,18 +53,31 @@ public record LogContext(String key) {
         }
     }
 
-    private static synchronized boolean isOwn(@Nullable String value) {
-        return value == null || OWN_VALUES.containsKey(value);
+    private static boolean isOwn(@Nullable String value) {
+        if (value == null) {
+            return true;
+        }
+        Map<String, WeakReference<String>> stripe = stripeOf(value);
+        synchronized (stripe) {
+            return stripe.containsKey(value);
+        }
     }
 
     /** Returns the instance that keeps the entry alive. */
-    private static synchronized String register(String id) {
-        WeakReference<String> entry = OWN_VALUES.get(id);
-        String known = entry == null ? null : entry.get();
-        if (known != null) {
-            return known;
+    private static String register(String id) {
+        Map<String, WeakReference<String>> stripe = stripeOf(id);
+        synchronized (stripe) {
+            WeakReference<String> entry = stripe.get(id);
+            String known = entry == null ? null : entry.get();
+            if (known != null) {
+                return known;
+            }
+            stripe.put(id, new WeakReference<>(id));
+            return id;
         }
-        OWN_VALUES.put(id, new WeakReference<>(id));
-        return id;
+    }
+
+    private static Map<String, WeakReference<String>> stripeOf(String value) {
+        return OWN_VALUES.get(Math.floorMod(value.hashCode(), STRIPES));
     }
 }

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.transaction.incoming;
 
-import dev.concordat.participant.internal.support.ExpiringCache;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import dev.concordat.participant.internal.support.RecentIds;
 import java.time.Duration;
 import java.util.Comparator;
@@ -20,8 +21,7 @@ public final class CallerConnections {
     /** Apache HttpClient notices that a pooled connection is closed only if it has been idle for two seconds. */
     static final Duration IDLE_TIME = Duration.ofMillis(2_500);
 
-    /** Above the 8,192 connections that Tomcat accepts by default. */
-    private static final int MAX_CONNECTIONS = 10_000;
+    private static final int MIN_SWEEP_SIZE = 64;
 
     /** The order of ids that are counters, as Tomcat's are. */
     private static final Comparator<String> ID_ORDER =
@@ -33,9 +33,10 @@ public final class CallerConnections {
     /** The highest id that was ever {@link #established}. */
     private final AtomicReference<String> highestId = new AtomicReference<>("");
 
-    /** The connections that have served a request within {@link #IDLE_TIME}, and were left open. */
-    private final ExpiringCache<String, Boolean> recent;
+    /** When a response last left each connection open. A further request on one of them takes no shared lock. */
+    private final Map<String, Long> keptAt = new ConcurrentHashMap<>();
 
+    private volatile int sweepSize = MIN_SWEEP_SIZE;
     private final AtomicInteger runningCalls = new AtomicInteger();
     private volatile boolean calledInTransaction;
     private volatile @Nullable Shutdown shutdown;
@@ -55,7 +56,6 @@ public final class CallerConnections {
     public CallerConnections(LongSupplier nanos) {
         this.nanos = nanos;
         this.established = new RecentIds<>(Duration.ofDays(1), nanos);
-        this.recent = new ExpiringCache<>(MAX_CONNECTIONS, IDLE_TIME, nanos);
     }
 
     /**
@@ -76,8 +76,8 @@ public final class CallerConnections {
             runningCalls.decrementAndGet();
         }
         if (current != null) {
-            recent.remove(connection);
-        } else if (reuse != Reuse.NONE) {
+            keptAt.remove(connection);
+        } else if (reuse != Reuse.NONE && !keptAt.containsKey(connection)) {
             established.put(connection, true);
             if (ID_ORDER.compare(connection, highestId.get()) > 0) {
                 highestId.accumulateAndGet(connection, BinaryOperator.maxBy(ID_ORDER));
@@ -96,7 +96,7 @@ public final class CallerConnections {
         boolean inFirstHalf =
                 nanos.getAsLong() - current.start() < current.limit().toNanos() / 2;
         boolean known = (inFirstHalf || reuse != Reuse.MULTIPLEXED)
-                && established.get(connection).isPresent();
+                && (keptAt.containsKey(connection) || established.get(connection).isPresent());
         return current.serving() && (known || (inFirstHalf && mayBeEvicted(connection)) || awaitsIdleConnection());
     }
 
@@ -135,7 +135,19 @@ public final class CallerConnections {
     /** Whether a client might send its next request over a connection without noticing that the web server has closed it. */
     public boolean awaitsIdleConnection() {
         Shutdown current = shutdown;
-        return current != null && current.awaitsIdle() && recent.anyKeyMatches(connection -> true);
+        return current != null && current.awaitsIdle() && keptAt.values().stream().anyMatch(this::isRecent);
+    }
+
+    private boolean isRecent(long time) {
+        return nanos.getAsLong() - time < IDLE_TIME.toNanos();
+    }
+
+    /** Removes the idle connections whenever the entries have doubled, which takes constant time on average. */
+    private void recordKept(String connection) {
+        if (keptAt.put(connection, nanos.getAsLong()) == null && keptAt.size() > sweepSize) {
+            keptAt.values().removeIf(time -> !isRecent(time));
+            sweepSize = Math.max(MIN_SWEEP_SIZE, 2 * keptAt.size());
+        }
     }
 
     /** One request, from its arrival until its first dispatch returns. */
@@ -170,7 +182,7 @@ public final class CallerConnections {
         @Override
         public void close() {
             if (keptConnection != null) {
-                recent.put(keptConnection, true);
+                recordKept(keptConnection);
             }
             if (counted) {
                 runningCalls.decrementAndGet();
