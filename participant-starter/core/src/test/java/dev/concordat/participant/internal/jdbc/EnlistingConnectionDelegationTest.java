@@ -103,11 +103,11 @@ class EnlistingConnectionDelegationTest {
     void localTransactionMayWriteAfterReadOnlyAutoCommitWork() throws SQLException {
         fixture.use(TestRules.EARLY_PREPARE);
         connection.setAutoCommit(true);
-        update(connection, "select 1");
+        update(connection, "explain select 1");
 
         connection.setAutoCommit(false);
 
-        assertThat(server.sent()).endsWith("select 1", "set default_transaction_read_only = off");
+        assertThat(server.sent()).endsWith("explain select 1", "set default_transaction_read_only = off");
     }
 
     @Test

@@ -165,7 +165,7 @@ final class ConnectionTransaction {
                 commit();
             }
             if (!on) {
-                unenlisted.applyWritePolicy();
+                unenlisted.beforeLocalTransaction();
             }
             snapshot.beforeSetAutoCommit(on);
         } catch (SQLException | RuntimeException e) {

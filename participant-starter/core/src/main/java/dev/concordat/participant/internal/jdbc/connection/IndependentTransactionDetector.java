@@ -15,6 +15,11 @@ final class IndependentTransactionDetector {
 
     private final BranchEnlistment enlistment;
     private final Optional<LocalTransactions.LocalTransaction> acquiredIn = LocalTransactions.innermost();
+
+    /** Hibernate acquires a connection of its own to allocate ids, so that of a transaction manager needs no stack walk. */
+    private final boolean acquiredByManager =
+            acquiredIn.filter(LocalTransactions.LocalTransaction::isBeginning).isPresent();
+
     private boolean acquiredByIndependentCode;
     private boolean allocatesIds;
     private LocalTransactions.@Nullable LocalTransaction tccTry;
@@ -64,7 +69,7 @@ final class IndependentTransactionDetector {
         return allocatesIds
                 || (acquiredByIndependentCode
                         && enlistment.independentPackages().isCaller())
-                || Callers.isHibernateIsolatedWork();
+                || (!acquiredByManager && Callers.isHibernateIsolatedWork());
     }
 
     /** A TCC try commits only the connection that inserted its record. Work on any other one is an ordinary branch. */

@@ -134,8 +134,8 @@ final class InterceptingStatement implements InvocationHandler {
                 interceptor.markBatch();
             }
             Object result;
-            try (var check = interceptor.beginWriteCheck()) {
-                result = check != null || interceptor.hasImplicitSnapshot()
+            try (var guard = interceptor.beginStatementGuard()) {
+                result = guard != null || interceptor.hasImplicitSnapshot()
                         ? fetchAll(method, arguments)
                         : forward(method, arguments);
             } catch (SQLException e) {

@@ -9,9 +9,11 @@ import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -46,6 +48,8 @@ public final class OutsideWrites {
     private final WarnOnce warned;
     private final WarnOnce hourlyWarnings;
     private final ExpiringCache<String, Long> commitCounts;
+    private final SiteSampler sampler;
+    private final ProvenQueries provenQueries;
     private volatile boolean ready;
 
     /** {@code nanos} is a monotonic clock, used to log a call site again after a day. */
@@ -53,6 +57,8 @@ public final class OutsideWrites {
         this.contextless = contextless;
         this.mode = mode;
         this.sites = sites;
+        this.sampler = new SiteSampler(nanos);
+        this.provenQueries = new ProvenQueries(nanos);
         this.warned = new WarnOnce(nanos);
         this.hourlyWarnings = new WarnOnce(Duration.ofHours(1), nanos);
         this.commitCounts = new ExpiringCache<>(MAX_SITES, LOG_INTERVAL, nanos);
@@ -65,6 +71,16 @@ public final class OutsideWrites {
 
     ContextlessWork contextless() {
         return contextless;
+    }
+
+    ProvenQueries provenQueries() {
+        return provenQueries;
+    }
+
+    /** Whether to check this write, or the local transaction that ends with this statement. Only frequent repeats are left out. */
+    boolean isSampled(@Nullable String sql) {
+        return applies(Mode.WARN)
+                && sampler.tryAcquire(Objects.hash(sql, TransactionSynchronizationManager.getCurrentTransactionName()));
     }
 
     /** Whether the session has to be read-only. */

@@ -18,6 +18,7 @@ final class SessionGuard {
     private BorrowedConnection borrowed;
     private Connection connection;
     private boolean openedTransaction;
+    private boolean guardsStatement;
     private @Nullable DriverView driver;
     private @Nullable SqlRules rules;
     private Attachment attachment = new Attachment.Own();
@@ -58,6 +59,7 @@ final class SessionGuard {
         borrowed = other;
         connection = other.connection();
         openedTransaction = false;
+        guardsStatement = false;
         driver = null;
         readOnly = null;
     }
@@ -116,11 +118,54 @@ final class SessionGuard {
 
     /** Makes the session read-only. */
     void enable() throws SQLException {
+        readOnlySession().enable();
+    }
+
+    private ReadOnlySession readOnlySession() throws SQLException {
         detectSessionSwitch();
         if (readOnly == null) {
             readOnly = driver().readOnlySession(connection);
         }
-        readOnly.enable();
+        return readOnly;
+    }
+
+    /** Makes this auto-commit statement, which is executed next, read-only. {@code sql} is null if the text is unknown. */
+    void enableForStatement(@Nullable String sql) throws SQLException {
+        guardsStatement = sql != null
+                && readOnlySession().prefersStatementGuard()
+                && rules().traits(sql).likelyReadOnly();
+        if (!guardsStatement) {
+            enable();
+        }
+    }
+
+    /** Forgets {@link #enableForStatement}. */
+    void beforeExecution() {
+        guardsStatement = false;
+    }
+
+    /** Whether the last statement was read-only because of this guard. */
+    boolean coversStatement() {
+        return guardsStatement || isEnabled();
+    }
+
+    /** Makes the rest of a local transaction read-only, and also later ones if it has not begun yet. */
+    void enableLate() throws SQLException {
+        DriverView.State state = driver().state();
+        if (state == DriverView.State.IDLE) {
+            BorrowedConnection.inAutoCommit(connection, () -> {
+                enable();
+                return true;
+            });
+        } else if (state == DriverView.State.OPEN) {
+            openedTransaction = true;
+            readOnlySession().enableForTransaction();
+        }
+    }
+
+    /** Whether the driver makes each local transaction read-only, because the application has declared that. */
+    boolean beginsReadOnly() throws SQLException {
+        return readOnlySession().beginsReadOnly();
     }
 
     /**
@@ -136,10 +181,18 @@ final class SessionGuard {
         }
     }
 
-    ReadOnlySession.@Nullable WriteCheck beginWriteCheck() throws SQLException {
-        return readOnly != null && readOnly.isEnabled() && connection.getAutoCommit()
-                ? readOnly.beginWriteCheck()
-                : null;
+    /** Begins the transaction of the next statement, if it needs one. {@code strict} also rejects what read-only mode allows. */
+    ReadOnlySession.@Nullable StatementGuard beginStatement(boolean strict) throws SQLException {
+        if (guardsStatement) {
+            return readOnlySession().beginStatement();
+        }
+        boolean checksWrites = strict
+                && readOnly != null
+                && readOnly.isEnabled()
+                && readOnly.missesWrites()
+                && connection.getAutoCommit()
+                && driver().state() == DriverView.State.IDLE;
+        return checksWrites ? readOnlySession().beginStatement() : null;
     }
 
     void disable() throws SQLException {

@@ -23,6 +23,7 @@ final class StatementFacts implements StatementPlan.Facts {
     private final @Nullable String sql;
     private final boolean writes;
     private @Nullable Location location;
+    private @Nullable Boolean independentWork;
 
     /** {@code sql} is null if the text is unknown, and {@code writes} is true if the statement is no query, whatever its text. */
     StatementFacts(
@@ -59,7 +60,7 @@ final class StatementFacts implements StatementPlan.Facts {
                         || TransactionSynchronizationManager.isActualTransactionActive();
             case DECLARED_READ_ONLY ->
                 target.isDeclaredReadOnly() || target.modes().readsInReadOnlySession();
-            case INDEPENDENT_WORK -> detector.isIndependent();
+            case INDEPENDENT_WORK -> isIndependentWork();
             case LIBRARY_CALLER -> enlistment.independentPackages().isCaller();
             case AFTER_ROLLBACK -> detector.followsRollback(scope(), target.current());
             case QUERY -> !writes && (sql == null || target.rules().isPlainQuery(sql, enlistment::stores));
@@ -89,6 +90,13 @@ final class StatementFacts implements StatementPlan.Facts {
             case READ_ONLY_POOL -> target.modes().isFromReadOnlyPool();
             case RESERVE_POOL -> !enlistment.beginsHeld();
         };
+    }
+
+    private boolean isIndependentWork() {
+        if (independentWork == null) {
+            independentWork = detector.isIndependent();
+        }
+        return independentWork;
     }
 
     VariableChange variableChange() throws SQLException {

@@ -44,6 +44,7 @@ final class StatementInterceptor {
     /** See {@link StatementRouter#beginExecution}. */
     StatementRouter.Access beginExecution(@Nullable String sql, boolean writes) throws SQLException {
         lastSql = sql;
+        guard.beforeExecution();
         return router.beginExecution(sql, writes);
     }
 
@@ -62,7 +63,7 @@ final class StatementInterceptor {
     }
 
     boolean isGuarded() {
-        return guard.isEnabled();
+        return guard.coversStatement();
     }
 
     boolean hasImplicitSnapshot() {
@@ -137,9 +138,9 @@ final class StatementInterceptor {
         return driver.state();
     }
 
-    /** Returns the check to close after the statement, if any. It takes two round trips, so only a scope has it. */
-    ReadOnlySession.@Nullable WriteCheck beginWriteCheck() throws SQLException {
-        return guard.isEnabled() && BranchScope.current().isPresent() ? guard.beginWriteCheck() : null;
+    /** Returns the statement's own transaction, if it needs one. The caller closes it after the statement. */
+    ReadOnlySession.@Nullable StatementGuard beginStatementGuard() throws SQLException {
+        return guard.beginStatement(BranchScope.current().isPresent());
     }
 
     void afterStatement() {

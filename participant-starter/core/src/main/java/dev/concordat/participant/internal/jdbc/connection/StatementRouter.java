@@ -98,6 +98,7 @@ final class StatementRouter {
     /** Enlists work on the unwrapped driver connection, which has bypassed the wrapper. */
     void beforeCommit() throws SQLException {
         if (transaction.branch() == null
+                && !unenlisted.isGuardDeferred()
                 && guard.cachedDriver() != null
                 && !target.current().getAutoCommit()
                 && guard.driver().state() != DriverView.State.IDLE
@@ -133,12 +134,13 @@ final class StatementRouter {
         transaction.snapshot().leaveEarlierRead();
         return switch (StatementPlan.decide(operation, facts)) {
             case UNDECIDED -> setUp(facts, sql, () -> {});
-            case PLAIN -> setUp(facts, sql, unenlisted::applyWritePolicy);
+            case PLAIN -> setUp(facts, sql, () -> unenlisted.applyWritePolicy(executedSql(operation, sql)));
             case SESSION_SET_UP -> setUpSession(facts, sql);
             case INDEPENDENT_STATEMENT -> setUp(facts, sql, unenlisted::allowAutoCommit);
             case INDEPENDENT_TRANSACTION ->
                 setUp(facts, sql, () -> transaction.beginIndependent(detector.refusesWrites()));
-            case GUARDED_STATEMENT -> setUp(facts, sql, () -> unenlisted.guardAutoCommit(facts.scope(), sql));
+            case GUARDED_STATEMENT ->
+                setUp(facts, sql, () -> unenlisted.guardAutoCommit(facts.scope(), sql, operation == Operation.EXECUTE));
             case GUARDED_TRANSACTION -> setUp(facts, sql, () -> unenlisted.guardReadOnlyCall(facts.scope(), sql));
             case EARLY_BRANCH ->
                 setUp(facts, sql, () -> transaction
@@ -172,6 +174,10 @@ final class StatementRouter {
             case REFUSED_UNWRAP ->
                 throw Refusals.unwrapInConversation(facts.scope().transaction());
         };
+    }
+
+    private static @Nullable String executedSql(Operation operation, @Nullable String sql) {
+        return operation == Operation.EXECUTE ? sql : null;
     }
 
     /** First records SQL that may change the application's own session, which another one then cannot replace. */

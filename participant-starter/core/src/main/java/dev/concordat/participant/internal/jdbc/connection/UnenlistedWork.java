@@ -1,10 +1,12 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
+import dev.concordat.participant.internal.detection.RunningTasks;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
+import dev.concordat.participant.internal.transaction.context.OpenScopes;
 import dev.concordat.participant.internal.transaction.context.RequiresNew;
 import dev.concordat.participant.internal.transaction.context.ThreadBinding;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
@@ -29,6 +31,12 @@ final class UnenlistedWork {
     private boolean wasWritable;
 
     private boolean hasWritten;
+    private boolean guardDeferred;
+
+    /** The statement outside any scope that the server is keeping from writing. */
+    private @Nullable String guardedSql;
+
+    private @Nullable String lastSql;
 
     /** The thread for which {@link #contextless} was determined. A connection serves one task, so once is enough. */
     private @Nullable Thread inspectedThread;
@@ -44,20 +52,74 @@ final class UnenlistedWork {
     /**
      * Allows writes, unless the service may write only in global transactions, or the thread's task may have left
      * one: it was started in a global transaction without the context, or has none and {@link ContextlessWork} rejects its work.
+     *
+     * @param sql the statement that is executed next; null for any other operation, or if the text is unknown
      */
-    void applyWritePolicy() throws SQLException {
+    void applyWritePolicy(@Nullable String sql) throws SQLException {
+        boolean autoCommit = guard.connection().getAutoCommit();
+        guardDeferred = !autoCommit && (guardDeferred || mayDeferGuard());
+        if (sql != null && (autoCommit || guardDeferred) && isTaskWithoutTransactions() && isHarmless(sql)) {
+            return;
+        }
         Optional<BranchScope> scope = BranchScope.current();
+        boolean allRefused = enlistment.outsideWrites().areRefused();
         if (scope.isPresent()
-                || !(enlistment.outsideWrites().areRefused()
+                || !(allRefused
                         || ThreadBinding.strayThreadOrigin().isPresent()
                         || (contextlessWork().rejects() && isContextless()))) {
             wasWritable |= scope.isEmpty() || !scope.get().isReadOnly();
+            guardDeferred = false;
             guard.disable();
-        } else if (guard.connection().getAutoCommit() || guard.isEnabled()) {
+            return;
+        }
+        guardedSql = sql;
+        if (autoCommit && !allRefused) {
+            guard.enableForStatement(sql);
+        } else if (autoCommit || guard.isEnabled()) {
             guard.enable();
+        } else if (guardDeferred) {
+            guard.enableLate();
         } else {
             guard.enableForTransaction(!wasWritable);
         }
+    }
+
+    /** Called before auto-commit is switched off. */
+    void beforeLocalTransaction() throws SQLException {
+        if (guard.connection().getAutoCommit()) {
+            guardDeferred = mayDeferGuard();
+        }
+        if (!guardDeferred) {
+            applyWritePolicy(null);
+        }
+    }
+
+    /** The guard can wait if the database can add it to an open transaction. */
+    private boolean mayDeferGuard() throws SQLException {
+        return isTaskWithoutTransactions()
+                && !guard.driver().beginsExplicitly()
+                && guard.driver().state() == DriverView.State.IDLE;
+    }
+
+    /** Whether the local transaction gets its guard only before a statement that needs it. */
+    boolean isGuardDeferred() {
+        return guardDeferred && BranchScope.current().isEmpty();
+    }
+
+    /** Whether only a missing context can forbid writes, and no thread of the process is in a global transaction. */
+    private boolean isTaskWithoutTransactions() {
+        return contextlessWork().rejects()
+                && contextlessWork().isPossible()
+                && !OpenScopes.isAnyOpen()
+                && !guard.isEnabled()
+                && !enlistment.outsideWrites().areRefused()
+                && ThreadBinding.strayThreadOrigin().isEmpty()
+                && (RunningTasks.hasRunSubmittedTask() || isContextless());
+    }
+
+    private boolean isHarmless(String sql) throws SQLException {
+        return (guardDeferred && guard.beginsReadOnly())
+                || enlistment.outsideWrites().provenQueries().contains(sql, guard.rules());
     }
 
     private ContextlessWork contextlessWork() {
@@ -83,13 +145,13 @@ final class UnenlistedWork {
     }
 
     /** Prevents an auto-commit statement in a global transaction from writing; {@code sql} is its text, if known. */
-    void guardAutoCommit(BranchScope scope, @Nullable String sql) throws SQLException {
+    void guardAutoCommit(BranchScope scope, @Nullable String sql, boolean executes) throws SQLException {
         autoCommitScope = scope;
         if (sql != null) {
             guard.driver().rules().checkAutoCommit(scope.transaction(), sql, enlistment::stores);
         }
         if (sql == null || !guard.isEnabled() || !guard.rules().traits(sql).onlyReportsLastResult()) {
-            guard.enable();
+            guard.enableForStatement(executes ? sql : null);
         }
     }
 
@@ -110,6 +172,11 @@ final class UnenlistedWork {
                     .setRollbackOnly(AbortCode.AUTO_COMMIT_WRITE, "the read-only mode was switched off by SQL");
             throw Refusals.autoCommitWrite(autoCommitScope.transaction(), null);
         }
+        if (sql != null && sql.equals(guardedSql)) {
+            enlistment.outsideWrites().provenQueries().add(sql);
+        }
+        guardedSql = null;
+        lastSql = sql;
         if (warnsOfContextlessWrite()
                 && (written
                         || (sql != null
@@ -119,7 +186,9 @@ final class UnenlistedWork {
             contextlessWork().report(WRITE, null);
         } else if (written && BranchScope.current().isEmpty()) {
             hasWritten = true;
-            enlistment.outsideWrites().onWrite(this::wouldBeRejected);
+            if (enlistment.outsideWrites().isSampled(sql)) {
+                enlistment.outsideWrites().onWrite(this::wouldBeRejected);
+            }
         }
     }
 
@@ -135,6 +204,7 @@ final class UnenlistedWork {
 
     /** Called after a statement has failed; returns the exception to throw. */
     Exception onStatementFailure(SQLException e) {
+        guardedSql = null;
         DriverView driver = guard.cachedDriver();
         if (driver == null || !driver.isReadOnlyViolation(e)) {
             return e;
@@ -151,7 +221,7 @@ final class UnenlistedWork {
         if (readOnlyScope.isPresent()) {
             return Guards.WRITES.rejectWrite(readOnlyScope.get(), "a statement tried to write", e);
         }
-        return autoCommitScope != null && guard.isEnabled()
+        return autoCommitScope != null && guard.coversStatement()
                 ? Refusals.autoCommitWrite(autoCommitScope.transaction(), e)
                 : enlistment.outsideWrites().translateFailure(e);
     }
@@ -170,7 +240,7 @@ final class UnenlistedWork {
                     && driver.state() == DriverView.State.OPEN
                     && driver.hasWritten(guard.connection())) {
                 contextlessWork().report(WRITE, null);
-            } else {
+            } else if (enlistment.outsideWrites().isSampled(lastSql)) {
                 enlistment.outsideWrites().beforeCommit(guard.connection(), driver, this::wouldBeRejected);
             }
         }

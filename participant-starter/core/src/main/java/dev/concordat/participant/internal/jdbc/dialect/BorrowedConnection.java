@@ -340,6 +340,11 @@ public final class BorrowedConnection implements AutoCloseable {
         return closed || connection.isClosed();
     }
 
+    /** Like {@link #close}, but keeps the connection. */
+    public void restore() {
+        restore(true);
+    }
+
     /** A failure is not thrown: the connection is gone then, and the outcome of the work must not be hidden. */
     private void restore(boolean rollBack) {
         cleanUpQuietly(connection, () -> {

@@ -2,7 +2,6 @@ package dev.concordat.participant.internal.jdbc.dialect;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the server reject writes by statements outside a local transaction, including writes through functions. It uses
@@ -31,15 +30,30 @@ public interface ReadOnlySession {
     /** Called after {@link Connection#setReadOnly}, which some drivers implement with the same session setting. */
     default void onDriverModeChanged() throws SQLException {}
 
-    /** Begins to check one auto-commit statement for writes that read-only mode allows; null if the server allows none. */
-    default @Nullable WriteCheck beginWriteCheck() throws SQLException {
-        return null;
+    /** Whether the next auto-commit query should get a {@link #beginStatement transaction} instead of the session setting. */
+    default boolean prefersStatementGuard() {
+        return false;
     }
 
-    /** The check of one statement. */
-    interface WriteCheck extends AutoCloseable {
+    /** Whether read-only mode allows some writes, which only {@link #beginStatement} detects. */
+    default boolean missesWrites() {
+        return false;
+    }
 
-        /** If the statement has written, undoes it and throws as the server does in read-only mode. */
+    /** Whether the driver begins each local transaction of this connection in read-only mode. Sends nothing. */
+    default boolean beginsReadOnly() {
+        return false;
+    }
+
+    /** Runs the next auto-commit statement in a read-only transaction of its own. Only for a session that prefers it, or misses writes. */
+    default StatementGuard beginStatement() throws SQLException {
+        throw new IllegalStateException("This database guards only sessions and local transactions");
+    }
+
+    /** The transaction of one statement. */
+    interface StatementGuard extends AutoCloseable {
+
+        /** Ends the transaction. If the statement has written, undoes it and throws as the server does in read-only mode. */
         @Override
         void close() throws SQLException;
     }

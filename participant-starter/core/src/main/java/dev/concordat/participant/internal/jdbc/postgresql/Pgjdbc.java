@@ -1,12 +1,15 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.internal.jdbc.dialect.DriverView.State;
+import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.BaseStatement;
+import org.postgresql.core.QueryExecutor;
+import org.postgresql.jdbc.AutoSave;
 
 /**
  * The internals of pgjdbc. Call it only if {@link PostgresDriver#PRESENT}, so that the driver's classes are loaded only if
@@ -31,6 +34,23 @@ final class Pgjdbc {
 
     static @Nullable String setting(Connection physical, String name) {
         return ((BaseConnection) physical).getParameterStatus(name);
+    }
+
+    static boolean beginsReadOnly(Connection physical) {
+        return ((BaseConnection) physical).hintReadOnly();
+    }
+
+    /**
+     * Lets the driver repeat a query in a transaction if the server's plan is outdated, as after ALTER TABLE. It does that anyway in
+     * auto-commit mode. Its savepoint is sent with the query. Returns what undoes this.
+     */
+    static Sql.Action repeatOutdatedQueries(Connection physical) {
+        QueryExecutor executor = ((BaseConnection) physical).getQueryExecutor();
+        if (executor == null || executor.getAutoSave() != AutoSave.NEVER) {
+            return () -> {};
+        }
+        executor.setAutoSave(AutoSave.CONSERVATIVE);
+        return () -> executor.setAutoSave(AutoSave.NEVER);
     }
 
     static boolean hasDifferentBackendPid(Connection connection, int backend) throws SQLException {

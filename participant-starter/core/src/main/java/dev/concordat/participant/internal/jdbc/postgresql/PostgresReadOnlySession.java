@@ -8,16 +8,17 @@ import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import org.jspecify.annotations.Nullable;
 
 /** The guard by {@code default_transaction_read_only}, which also covers COPY and EXPLAIN ANALYZE. */
 final class PostgresReadOnlySession implements ReadOnlySession {
 
     private static final String SETTING = "default_transaction_read_only";
+    private static final String READ_ONLY = "set transaction read only";
 
     private final Connection connection;
     private final PostgresDriver driver;
     private boolean enabled;
+    private int guardedStatements;
 
     PostgresReadOnlySession(Connection connection, PostgresDriver driver) {
         this.connection = connection;
@@ -42,7 +43,7 @@ final class PostgresReadOnlySession implements ReadOnlySession {
 
     @Override
     public void enableForTransaction() throws SQLException {
-        Sql.execute(connection, "set transaction read only");
+        Sql.execute(connection, READ_ONLY);
     }
 
     @Override
@@ -72,25 +73,67 @@ final class PostgresReadOnlySession implements ReadOnlySession {
         }
     }
 
+    /** A transaction adds one round trip to each query, and the setting two to all. Versions that miss writes need both. */
+    @Override
+    public boolean prefersStatementGuard() {
+        return !enabled
+                && driver.state() == DriverView.State.IDLE
+                && !"on".equals(driver.setting(SETTING))
+                && (guardedStatements < 2 || missesWrites());
+    }
+
     /** PostgreSQL 14 and 15 let a read-only transaction write large objects, which only its transaction id reveals. */
     @Override
-    public @Nullable WriteCheck beginWriteCheck() throws SQLException {
+    public boolean missesWrites() {
         String version = String.valueOf(driver.setting("server_version"));
-        if (!(version.startsWith("14") || version.startsWith("15")) || driver.state() != DriverView.State.IDLE) {
-            return null;
+        return version.startsWith("14") || version.startsWith("15");
+    }
+
+    @Override
+    public boolean beginsReadOnly() {
+        return driver.beginsReadOnly();
+    }
+
+    /** The driver sends its BEGIN READ ONLY with the statement, unless it has the option {@code readOnlyMode=ignore}. */
+    @Override
+    public StatementGuard beginStatement() throws SQLException {
+        Connection physical = driver.physical();
+        if (physical == null) {
+            throw new SQLException("The connection is closed", "08003");
         }
-        Sql.execute(connection, "begin");
+        guardedStatements++;
+        BorrowedConnection borrowed = new BorrowedConnection(physical);
+        try {
+            borrowed.setAutoCommit(false);
+            if (!physical.isReadOnly()) {
+                borrowed.setReadOnly(true);
+            }
+            if (!beginsReadOnly()) {
+                Sql.execute(physical, READ_ONLY);
+            }
+        } catch (SQLException | RuntimeException e) {
+            borrowed.restore();
+            throw e;
+        }
+        Sql.Action stopRepeating = Pgjdbc.repeatOutdatedQueries(physical);
         return () -> {
             try {
-                if (driver.state() == DriverView.State.OPEN && !ReadOnlyCommit.commit(connection, driver)) {
-                    throw new SQLException(
-                            "The statement has written in a read-only transaction", SqlStates.READ_ONLY_TRANSACTION);
+                stopRepeating.run();
+                if (driver.state() == DriverView.State.OPEN) {
+                    commitIfOnlyRead(physical);
                 }
             } finally {
-                if (driver.state() != DriverView.State.IDLE) {
-                    BorrowedConnection.cleanUp(connection, () -> Sql.execute(connection, "rollback"));
-                }
+                borrowed.restore();
             }
         };
+    }
+
+    private void commitIfOnlyRead(Connection physical) throws SQLException {
+        if (!missesWrites()) {
+            physical.commit();
+        } else if (!ReadOnlyCommit.commit(physical, driver)) {
+            throw new SQLException(
+                    "The statement has written in a read-only transaction", SqlStates.READ_ONLY_TRANSACTION);
+        }
     }
 }

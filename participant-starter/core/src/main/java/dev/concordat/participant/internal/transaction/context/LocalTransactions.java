@@ -67,6 +67,7 @@ public final class LocalTransactions implements TransactionExecutionListener {
         private final boolean independent;
         private final int initialWorkCount;
         private final RollbackObserver rollback = new RollbackObserver();
+        private boolean beginning = true;
         private boolean completing;
         private boolean committing;
         private boolean connectionFailed;
@@ -147,6 +148,11 @@ public final class LocalTransactions implements TransactionExecutionListener {
             return !execution.isCompleted();
         }
 
+        /** Whether its manager is still beginning it, so that a connection that is acquired now is the manager's. */
+        public boolean isBeginning() {
+            return beginning;
+        }
+
         /** Whether its commit or rollback has started, so that it accepts no more work. */
         public boolean isCompleting() {
             return completing;
@@ -194,6 +200,13 @@ public final class LocalTransactions implements TransactionExecutionListener {
 
         void markConnectionFailed() {
             connectionFailed = true;
+        }
+
+        private void onBegin() {
+            beginning = false;
+            if (scope != null && TransactionSynchronizationManager.isSynchronizationActive()) {
+                TransactionSynchronizationManager.registerSynchronization(rollback);
+            }
         }
 
         /** No rollback follows, but the work is missing just the same. */
@@ -296,10 +309,8 @@ public final class LocalTransactions implements TransactionExecutionListener {
     public void afterBegin(TransactionExecution transaction, @Nullable Throwable beginFailure) {
         if (beginFailure != null) {
             remove(transaction).ifPresent(LocalTransaction::onFailedBegin);
-        } else if (TransactionSynchronizationManager.isSynchronizationActive()) {
-            innermost()
-                    .filter(local -> local.scope != null && local.execution.equals(transaction))
-                    .ifPresent(local -> TransactionSynchronizationManager.registerSynchronization(local.rollback));
+        } else {
+            innermost().filter(local -> local.execution.equals(transaction)).ifPresent(LocalTransaction::onBegin);
         }
     }
 
