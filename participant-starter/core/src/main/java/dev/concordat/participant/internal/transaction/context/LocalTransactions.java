@@ -19,7 +19,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 public final class LocalTransactions implements TransactionExecutionListener {
 
-    private static final ThreadLocal<@Nullable Deque<LocalTransaction>> STACK = new ThreadLocal<>();
+    /** An empty stack refers to no class of the application, so it may stay with its thread. */
+    private static final ThreadLocal<Deque<LocalTransaction>> STACK =
+            ThreadLocal.withInitial(() -> new ArrayDeque<>(2));
 
     private final BooleanSupplier participates;
     private final boolean defersStatements;
@@ -92,7 +94,7 @@ public final class LocalTransactions implements TransactionExecutionListener {
          * rolling back. {@code REQUIRED} would have joined that one.
          */
         private RequiresNew.Treatment chooseTreatment() {
-            boolean suspending = stack().stream().anyMatch(this::suspends);
+            boolean suspending = !stack().isEmpty() && stack().stream().anyMatch(this::suspends);
             if (scope == null
                     || infrastructure
                     || !(suspending || RequiresNew.isRequestedIn(scope) || followsRollback())) {
@@ -122,7 +124,7 @@ public final class LocalTransactions implements TransactionExecutionListener {
         }
 
         private boolean followsRollback() {
-            return stack().stream().anyMatch(outer -> isInCallbackOf(outer) && !outer.committing);
+            return !stack().isEmpty() && stack().stream().anyMatch(outer -> isInCallbackOf(outer) && !outer.committing);
         }
 
         private boolean isInCallbackOf(LocalTransaction ended) {
@@ -246,16 +248,12 @@ public final class LocalTransactions implements TransactionExecutionListener {
     }
 
     private static Deque<LocalTransaction> stack() {
-        Deque<LocalTransaction> transactions = STACK.get();
-        return transactions == null ? new ArrayDeque<>() : transactions;
+        return STACK.get();
     }
 
     /** Returns the current thread's active local transaction, if any. */
     public static Optional<LocalTransaction> innermost() {
-        Deque<LocalTransaction> transactions = STACK.get();
-        if (transactions == null) {
-            return Optional.empty();
-        }
+        Deque<LocalTransaction> transactions = stack();
         // Drop transactions that completed without an event, which happens if their manager throws.
         while (!transactions.isEmpty() && !transactions.getLast().isActive()) {
             transactions.removeLast();
@@ -299,10 +297,8 @@ public final class LocalTransactions implements TransactionExecutionListener {
             return;
         }
         Optional<LocalTransaction> unused = innermost();
-        Deque<LocalTransaction> transactions = stack();
-        transactions.addLast(
-                new LocalTransaction(this, transaction, BranchScope.current().orElse(null)));
-        STACK.set(transactions);
+        stack().addLast(new LocalTransaction(
+                this, transaction, BranchScope.current().orElse(null)));
     }
 
     @Override
@@ -326,7 +322,7 @@ public final class LocalTransactions implements TransactionExecutionListener {
     }
 
     private static void markCompleting(TransactionExecution transaction, boolean committing) {
-        stack().stream().filter(local -> local.execution.equals(transaction)).forEach(local -> {
+        find(transaction).ifPresent(local -> {
             local.completing = true;
             local.committing = committing;
         });
@@ -343,16 +339,19 @@ public final class LocalTransactions implements TransactionExecutionListener {
         remove(transaction).ifPresent(LocalTransaction::onRollback);
     }
 
+    private static Optional<LocalTransaction> find(TransactionExecution transaction) {
+        for (LocalTransaction local : stack()) {
+            if (local.execution.equals(transaction)) {
+                return Optional.of(local);
+            }
+        }
+        return Optional.empty();
+    }
+
     /** Returns empty for a savepoint. */
     private static Optional<LocalTransaction> remove(TransactionExecution transaction) {
-        Deque<LocalTransaction> transactions = stack();
-        Optional<LocalTransaction> ended = transactions.stream()
-                .filter(local -> local.execution.equals(transaction))
-                .findFirst();
-        ended.ifPresent(transactions::remove);
-        if (transactions.isEmpty()) {
-            STACK.remove();
-        }
+        Optional<LocalTransaction> ended = find(transaction);
+        ended.ifPresent(stack()::remove);
         return ended;
     }
 }

@@ -1,10 +1,10 @@
 package dev.concordat.participant.internal.transaction.incoming;
 
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import dev.concordat.participant.internal.support.RecentIds;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BinaryOperator;
@@ -96,7 +96,8 @@ public final class CallerConnections {
         boolean inFirstHalf =
                 nanos.getAsLong() - current.start() < current.limit().toNanos() / 2;
         boolean known = (inFirstHalf || reuse != Reuse.MULTIPLEXED)
-                && (keptAt.containsKey(connection) || established.get(connection).isPresent());
+                && (keptAt.containsKey(connection)
+                        || established.get(connection).isPresent());
         return current.serving() && (known || (inFirstHalf && mayBeEvicted(connection)) || awaitsIdleConnection());
     }
 
@@ -135,7 +136,9 @@ public final class CallerConnections {
     /** Whether a client might send its next request over a connection without noticing that the web server has closed it. */
     public boolean awaitsIdleConnection() {
         Shutdown current = shutdown;
-        return current != null && current.awaitsIdle() && keptAt.values().stream().anyMatch(this::isRecent);
+        return current != null
+                && current.awaitsIdle()
+                && keptAt.values().stream().anyMatch(this::isRecent);
     }
 
     private boolean isRecent(long time) {
