@@ -21,7 +21,7 @@ import org.pcollections.TreePSet;
  * @param byId the transactions kept in full, oldest id first
  * @param unfinished the active, committing and aborting transactions, except for active sagas without a turn to cancel: there may be very
  *     many of those for weeks, and scans of this index need none of them
- * @param activeSagas the number of those sagas
+ * @param activeSagas the number of active sagas
  * @param runningSagas the active sagas that are not suspended, by the start of their turn
  * @param deadlines the active transactions, by deadline
  * @param retained the finished transactions that may be summarized and forgotten, by the start of their retention
@@ -290,7 +290,7 @@ public record TransactionTable(
 
         /** Returns 1 for an active saga, and otherwise 0. */
         int activeSagas() {
-            return unfinished == null && deadline != null ? 1 : 0;
+            return running != null || (unfinished == null && deadline != null) ? 1 : 0;
         }
     }
 

@@ -102,6 +102,7 @@ class TurnCancellationTest {
 
         assertThat(deliveredAfter(cancel(1, prepared("t1.2")))).containsExactly("t1.guard:abort");
         assertThat(replica.state().table().unfinished()).containsExactly(ID);
+        assertThat(replica.state().table().activeSagas()).isOne();
         assertThat(deliveredAfter(acknowledge("t1.guard"))).containsExactly("t1.2:abort");
         assertThat(List.of("1", "t1.1", "t1.2", "t1.unlisted"))
                 .map(this::outcome)

@@ -8,6 +8,7 @@ import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.Prepare;
 import dev.concordat.participant.TurnFailure;
 import dev.concordat.participant.internal.feature.monitoring.HeartbeatSender;
 import dev.concordat.protocol.TransactionId;
@@ -104,6 +105,18 @@ class FailedTurnIT {
 
         run(alone(id), "read");
         awaitJournalAfter(0, "try a", "try b", "cancel b after 0", "confirm a");
+    }
+
+    @Test
+    void turnAfterAFailedConversationBeginsAnother() {
+        String id = agency.beginLong(trip, "a, suspend");
+        GlobalTransactionOptions conversation = alone(id).withPrepare(Prepare.ON_REQUEST);
+
+        assertThatThrownBy(() -> run(conversation, "write " + AWAY + "write, fail"))
+                .hasMessageContaining("planned");
+
+        run(conversation, "write " + AWAY + "write");
+        awaitJournalAfter(0, "try a", "write", "write", "confirm a");
     }
 
     @Test

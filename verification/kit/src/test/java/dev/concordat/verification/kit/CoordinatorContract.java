@@ -254,6 +254,7 @@ abstract class CoordinatorContract {
         execute("t1.2", "abort", "done");
         assertThat(List.of(turnState(), outcome("t1.9", false, participant), outcome("1", false, participant)))
                 .containsExactly("cancelling", "abort", "pending");
+        assertThat(causeOf("t1.1", participant)).containsExactly("turn-failed", "");
         assertThat(List.of(resume(2, "b"), send("GET", "/v1/locks/" + id, null).status()))
                 .containsExactly(409, 200);
         execute("t1.1", "abort", "done");

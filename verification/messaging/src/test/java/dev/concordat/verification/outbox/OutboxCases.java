@@ -9,6 +9,7 @@ import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.TurnFailure;
 import dev.concordat.participant.tcc.TccBranch;
 import dev.concordat.test.ConcordatTest;
 import dev.concordat.test.ConcordatTester;
@@ -178,6 +179,30 @@ abstract class OutboxCases {
                 .isInstanceOf(GlobalTransactionAbortedException.class);
 
         assertThat(delivered()).containsExactlyInAnyOrder("1A", "after 1A");
+    }
+
+    @Test
+    void dropsTheMessagesOfAFailedTurn(@Autowired Seats seats, @Autowired GlobalTransactionTemplate template) {
+        GlobalTransactionOptions options =
+                GlobalTransactionOptions.DEFAULTS.withSaga().withTimeout(Duration.ofDays(1));
+        GlobalTransactionOptions turn = options.withOnFailure(TurnFailure.SUSPEND)
+                .withResume(template.execute(options, saga -> {
+                    send("requested");
+                    return Objects.requireNonNull(saga).suspend();
+                }));
+
+        assertThatThrownBy(() -> template.execute(turn, saga -> {
+                    seats.reserve(topic, "1A");
+                    send("failed");
+                    throw new IllegalStateException("planned");
+                }))
+                .hasMessage("planned");
+        template.execute(turn, saga -> {
+            send("approved");
+            return true;
+        });
+
+        assertThat(delivered()).containsExactlyInAnyOrder("requested", "approved");
     }
 
     @Test

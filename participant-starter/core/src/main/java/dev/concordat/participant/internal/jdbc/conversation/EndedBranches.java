@@ -6,8 +6,11 @@ import dev.concordat.participant.internal.jdbc.lockwait.DeadlockVictims;
 import dev.concordat.participant.internal.support.RecentIds;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
+import dev.concordat.participant.internal.transaction.context.SagaContext;
 import dev.concordat.participant.spi.VoteOutcome;
+import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.TurnPrefix;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -32,10 +35,10 @@ final class EndedBranches {
         this.callbacks = callbacks;
     }
 
-    /** Makes later calls of the transaction fail, unless the branch was abandoned. */
+    /** Makes later calls of the transaction fail, unless the branch was abandoned. In a saga, a later turn may begin another. */
     void recordEnd(BranchKey key, HeldState.Ended end) {
         if (!(end instanceof HeldState.Abandoned)) {
-            endReasons.put(key.transaction().toString(), end);
+            endReasons.put(turnKey(key.transaction(), key.branch()), end);
         }
         if (end instanceof HeldState.Stopped) {
             stopped.add(key);
@@ -51,8 +54,20 @@ final class EndedBranches {
         return endReasons.get(transaction.toString()).isPresent();
     }
 
-    void requireNotEnded(TransactionId transaction) {
-        HeldState.Ended end = endReasons.get(transaction.toString()).orElse(null);
+    private static String turnKey(TransactionId transaction, BranchId branch) {
+        int turn = TurnPrefix.turnOf(branch);
+        return turn == 0 ? transaction.toString() : transaction + "/" + turn;
+    }
+
+    void requireNotEnded(BranchScope scope) {
+        TransactionId transaction = scope.transaction();
+        HeldState.Ended end = endReasons
+                .get(transaction.toString())
+                .or(() -> scope.branches()
+                        .ownBranch()
+                        .or(() -> SagaContext.of(scope).flatMap(SagaContext::resumptionPrefix))
+                        .flatMap(prefix -> endReasons.get(turnKey(transaction, prefix))))
+                .orElse(null);
         if (end instanceof HeldState.Stopped) {
             throw BranchRefusedException.overloaded(transaction, end.reason(), null);
         }

@@ -87,7 +87,7 @@ public final class HeldTransactions implements AutoCloseable {
 
     /** See {@link HeldAdmission#tryEnter}. The caller keeps the place while it calls {@link #begin}. */
     public Optional<Place> tryTakePlace(BranchScope scope) {
-        ended.requireNotEnded(scope.transaction());
+        ended.requireNotEnded(scope);
         requireNotAborted(scope);
         return admission.tryEnter(scope);
     }
