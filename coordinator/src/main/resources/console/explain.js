@@ -25,11 +25,11 @@ export function progress(transaction, step) {
   if (!isOpen(step)) {
     return { committed: 'confirmed', aborted: 'cancelled', 'read-only': 'nothing to undo' }[step.state] ?? 'resolved'
   }
-  if (!transaction.decision) {
-    return step.vote ? 'done' : 'started'
-  }
   if (step.waitsFor) {
     return `waits for branch ${step.waitsFor}`
+  }
+  if (!transaction.decision) {
+    return step.lastError ? 'cancel failed' : step.vote ? 'done' : 'started'
   }
   if (step.lastError) {
     return cancel ? 'cancel failed' : 'confirm failed'
@@ -120,6 +120,12 @@ function undecided(transaction, now) {
   }
   if (transaction.turn?.state === 'suspended') {
     return quiet('It is suspended, and waits for a request that resumes it.', 'Nothing to do. If it is not committed before its deadline, it is aborted.')
+  }
+  if (transaction.turn?.state === 'cancelling') {
+    return quiet('Its latest turn has failed, and is being undone. It can be resumed afterwards.',
+      transaction.branches.some(branch => branch.lastError)
+        ? 'Fix the cause of the error below. The show command explains how to retry or resolve that step.'
+        : 'Nothing to do.')
   }
   if (isAbandoned(transaction.turn, now)) {
     return {

@@ -58,7 +58,14 @@ final class Advice {
     /** Returns the next steps. {@code hasUnlisted} means that the commit is known to have omitted a branch. */
     static List<NextStep> of(TransactionView view, boolean hasUnlisted, Instant now) {
         if (view.status().equals("active")) {
-            return List.of(ofActive(view, now));
+            List<NextStep> ofFailedTurn = view.branches().stream()
+                    .filter(branch -> Steps.isBeingUndone(view, branch) && ParticipantBacklog.isAwaited(branch))
+                    .flatMap(branch -> (ParticipantBacklog.isHazard(branch) || isRejected(branch)
+                                    ? ofFailedCancel(view.transaction(), branch)
+                                    : ofUndelivered(view.transaction(), branch))
+                            .stream())
+                    .toList();
+            return ofFailedTurn.isEmpty() ? List.of(ofActive(view, now)) : ofFailedTurn;
         }
         List<NextStep> steps = new ArrayList<>();
         view.branches().stream()

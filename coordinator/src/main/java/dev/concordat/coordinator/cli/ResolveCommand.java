@@ -71,7 +71,7 @@ final class ResolveCommand implements ShellCommand {
                                 + view.branches().stream()
                                         .map(BranchView::branch)
                                         .collect(Collectors.joining(", "))));
-        if (view.decision() == null) {
+        if (view.decision() == null && !Steps.isBeingUndone(view, target)) {
             throw new ClientFailure(
                     "Nothing is decided yet, so there is nothing to resolve",
                     "Run show " + transaction + " for its state");
@@ -96,7 +96,9 @@ final class ResolveCommand implements ShellCommand {
 
     /** Describes the consequences of resolving the branch with this outcome. */
     static String describeConsequences(TransactionView view, BranchView branch, String outcome) {
-        String decision = Steps.isToBeCancelled(view, branch) ? "abort" : String.valueOf(view.decision());
+        String decision = view.decision() == null || Steps.isToBeCancelled(view, branch)
+                ? "abort"
+                : String.valueOf(view.decision());
         boolean contradicts = !outcome.startsWith(decision);
         return "The decision is to " + decision + ". You state that branch " + branch.branch() + " of "
                 + branch.participant() + " is " + outcome + " there. " + branch.participant()

@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.cli;
 
+import dev.concordat.coordinator.cli.audit.rules.Steps;
 import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import dev.concordat.coordinator.cli.client.Pause;
 import dev.concordat.protocol.BranchView;
@@ -35,7 +36,8 @@ final class RetryCommand implements ShellCommand {
         TransactionView retried = TransactionLookup.post(session, transaction, "retry", "{}");
         TransactionView after = awaitDelivery(session, before, retried);
         session.print(
-                after, () -> outcome(after) + "\n\n" + TransactionText.of(after, session.now(), session.invocation()));
+                after,
+                () -> outcome(before, after) + "\n\n" + TransactionText.of(after, session.now(), session.invocation()));
         return TransactionLookup.verdict(after);
     }
 
@@ -58,9 +60,11 @@ final class RetryCommand implements ShellCommand {
                         .anyMatch(branch -> branch.attempts() <= attempts.getOrDefault(branch.branch(), 0));
     }
 
-    private static String outcome(TransactionView view) {
+    private static String outcome(TransactionView before, TransactionView view) {
         if (view.decision() == null) {
-            return "There was nothing to deliver: nothing is decided yet.";
+            return before.branches().stream().anyMatch(branch -> Steps.isBeingUndone(before, branch))
+                    ? "The cancels of its failed turn are sent again."
+                    : "There was nothing to deliver: nothing is decided yet.";
         }
         List<String> awaited = view.branches().stream()
                 .filter(ParticipantBacklog::isAwaited)

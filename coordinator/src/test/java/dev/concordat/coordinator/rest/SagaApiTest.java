@@ -95,6 +95,32 @@ class SagaApiTest {
     }
 
     @Test
+    void failedCancelOfATurnKeepsTheSagaFromResumingUntilAnOperatorActs() throws IOException {
+        AtomicReference<String> result = new AtomicReference<>("hazard");
+        try (FixedResultParticipant hotels = new FixedResultParticipant(result::get, "no refund")) {
+            String id = beginSaga();
+            String saga = "/v1/sagas/" + id;
+            node.post(saga + "/suspend", "{\"turn\":0}");
+            node.post(saga + "/resume", "{\"turn\":1,\"claim\":\"a\",\"timeout\":\"1m\"}");
+            enlist(id, "hotels", hotels, "t1.1", "t1.2");
+            node.post(saga + "/cancel-turn", "{\"turn\":1,\"claim\":\"a\"}");
+            awaitStates(id, "enlisted", "hazard");
+
+            assertThat(node.get(saga).text("state")).isEqualTo("cancelling");
+            assertThat(shell("show", id)).contains("after branch t1.2", "hotels cannot cancel it", "no refund");
+            assertThat(shell("resolve", id, "t1.2", "--outcome=aborted", "--reason=refunded", "--yes"))
+                    .contains("Done");
+            awaitStates(id, "hazard", "resolved-by-operator");
+            result.set("done");
+            assertThat(shell("retry", id)).contains("are sent again");
+
+            awaitStates(id, "aborted", "resolved-by-operator");
+            assertThat(node.get(saga).text("state")).isEqualTo("suspended");
+            node.post("/v1/transactions/" + id + "/abort", "{}");
+        }
+    }
+
+    @Test
     void failedCancelStopsTheChainUntilAnOperatorRetriesOrResolvesIt() throws IOException {
         AtomicReference<String> result = new AtomicReference<>("hazard");
         try (FixedResultParticipant flights = new FixedResultParticipant("done", "");

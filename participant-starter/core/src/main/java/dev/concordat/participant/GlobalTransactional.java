@@ -83,7 +83,7 @@ public @interface GlobalTransactional {
      * The id of a suspended saga in which the method runs, as a SpEL expression over its parameters, such as {@code "#trip.sagaId"}.
      * The saga keeps its name and its deadline. If it is not suspended, the call throws {@link SagaNotSuspendedException}, or
      * {@link GlobalTransactionAbortedException} after an abort. Once the method has run for its {@link #timeout()}, by default five
-     * minutes, it is presumed dead, and the next attempt to resume aborts the saga.
+     * minutes, it is presumed dead, and the next attempt to resume undoes its work.
      */
     String resume() default "";
 

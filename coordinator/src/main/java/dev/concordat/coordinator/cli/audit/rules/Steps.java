@@ -13,8 +13,16 @@ public final class Steps {
         return BranchRequest.STEP.equals(branch.kind());
     }
 
-    /** Whether the decision cancels this step. Even a commit cancels a step without a vote. */
+    /** Whether the branch belongs to a failed turn that is being undone. No other branch of an undecided saga gets an order. */
+    public static boolean isBeingUndone(TransactionView view, BranchView branch) {
+        return view.decision() == null && (branch.lastError() != null || branch.waitsFor() != null);
+    }
+
+    /** Whether the decision or a failed turn cancels this step. Even a commit cancels a step without a vote. */
     public static boolean isToBeCancelled(TransactionView view, BranchView branch) {
-        return isStep(branch) && view.decision() != null && (view.decision().equals("abort") || branch.vote() == null);
+        return isStep(branch)
+                && (view.decision() == null
+                        ? isBeingUndone(view, branch)
+                        : view.decision().equals("abort") || branch.vote() == null);
     }
 }

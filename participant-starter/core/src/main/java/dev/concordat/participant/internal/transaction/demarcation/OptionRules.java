@@ -17,7 +17,7 @@ import org.springframework.transaction.IllegalTransactionStateException;
 /** Decides how options combine with each other and with the caller's transaction. No other class compares them. Pure. */
 public final class OptionRules {
 
-    /** The default time after which a request that has resumed a saga is presumed dead. */
+    /** The default time after which a request that has resumed a saga is presumed to hang. */
     private static final Duration RESUME_TIMEOUT = Duration.ofMinutes(5);
 
     /** A call fails with the first refusal. */
