@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Validates {@code concordat.security}. Every error is a {@link InvalidConfigurationException} that contains no token. */
 final class AccessSettings {
 
-    private static final int MIN_TOKEN_LENGTH = 8;
+    private static final int MIN_TOKEN_LENGTH = 16;
 
     private final ConcordatProperties.Security security;
 

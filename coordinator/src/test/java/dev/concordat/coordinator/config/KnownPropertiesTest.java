@@ -79,7 +79,7 @@ class KnownPropertiesTest {
     @Test
     void acceptsOptionsOfSpringAndKeysThatPlaceholdersUse() {
         assertThatCode(() -> check(
-                        Map.of("CONCORDAT_SECURITY_TOKENS", "a-long-secret"),
+                        Map.of("CONCORDAT_SECURITY_TOKENS", "a-secret-long-enough"),
                         "--debug",
                         "--logging.level.dev.concordat=debug",
                         "--node=n2",

@@ -92,10 +92,10 @@ class SettingsReaderTest {
     @Test
     void ignoresBlanksAroundValues() {
         NodeSettings settings =
-                read(Map.of("concordat.security.token", "a-long-secret ", "concordat.max-lifetime", "2h "));
+                read(Map.of("concordat.security.token", "a-secret-long-enough ", "concordat.max-lifetime", "2h "));
 
         assertThat(settings.policy().maxLifetime()).isEqualTo(Duration.ofHours(2));
-        assertThat(settings.accessRules().authenticate(new Credentials("a-long-secret", null, "127.0.0.1")))
+        assertThat(settings.accessRules().authenticate(new Credentials("a-secret-long-enough", null, "127.0.0.1")))
                 .isNotNull();
     }
 
@@ -121,7 +121,7 @@ class SettingsReaderTest {
 
     @Test
     void tokenAllowsANonLoopbackApiAddress() {
-        assertThat(read(Map.of("server.address", "0.0.0.0", "concordat.security.token", "a-long-secret")))
+        assertThat(read(Map.of("server.address", "0.0.0.0", "concordat.security.token", "a-secret-long-enough")))
                 .isNotNull();
     }
 
@@ -228,7 +228,7 @@ class SettingsReaderTest {
                 new Fault("concordat.raft.election-timeout", Map.of("concordat.raft.election-timeout", "PT10S")),
                 new Fault("concordat.raft.trusted-network", Map.of("concordat.raft.address", "10.0.0.1:8801")),
                 new Fault("concordat.security.token", Map.of("server.address", "0.0.0.0")),
-                new Fault("concordat.security.token", Map.of("concordat.security.token", "short")),
+                new Fault("concordat.security.token", Map.of("concordat.security.token", "only-15-letters")),
                 new Fault("server.ssl.client-auth", Map.of("concordat.security.certificates.operators", "ann")),
                 new Fault(
                         "'Ann Lee'",
@@ -243,7 +243,7 @@ class SettingsReaderTest {
                 new Fault(
                         "Leave one of them out",
                         Map.of(
-                                "concordat.security.participant-token", "a-long-secret",
+                                "concordat.security.participant-token", "a-secret-long-enough",
                                 "concordat.security.participant-token-file", "none/such")),
                 new Fault("concordat.security.token-file", Map.of("server.address", "0.0.0.0")),
                 new Fault("there is no such file", Map.of("concordat.security.token-file", "none/such")),

@@ -48,7 +48,9 @@ class OperatorShellTest {
     @BeforeAll
     static void start() {
         node = RunningNode.start(
-                directory.resolve("data"), "--concordat.security.operator-token=0perator", RunningNode.OLD_LOG);
+                directory.resolve("data"),
+                "--concordat.security.operator-token=0perator-0perator",
+                RunningNode.OLD_LOG);
     }
 
     @AfterAll
@@ -78,7 +80,7 @@ class OperatorShellTest {
     }
 
     private static CommandResult run(String... words) {
-        return run(Map.of("CONCORDAT_TOKEN", "0perator"), words);
+        return run(Map.of("CONCORDAT_TOKEN", "0perator-0perator"), words);
     }
 
     /** A participant that returns the same result for every commit. */
@@ -317,7 +319,7 @@ class OperatorShellTest {
                 "Content-Type",
                 "application/json",
                 "Authorization",
-                "Bearer 0perator");
+                "Bearer 0perator-0perator");
         node.post(
                 "/v1/transactions/" + id + "/abort",
                 "{\"branches\":[{\"branch\":\"1\",\"participant\":\"frozen\",\"instance\":\"f1\"}]}");
@@ -328,7 +330,7 @@ class OperatorShellTest {
                             .contains("Instance f1 has stopped renewing its lease while it held " + id)));
         } finally {
             run("resolve", id, "1", "--outcome=aborted", "--reason=the process was stopped");
-            node.send("DELETE", lease, "", "Authorization", "Bearer 0perator");
+            node.send("DELETE", lease, "", "Authorization", "Bearer 0perator-0perator");
         }
     }
 
@@ -401,7 +403,7 @@ class OperatorShellTest {
                 "Content-Type",
                 "application/json",
                 "Authorization",
-                "Bearer 0perator",
+                "Bearer 0perator-0perator",
                 OriginHeader.NAME,
                 "\"Orders.place\";initiator=\"orders\"");
 
@@ -422,7 +424,7 @@ class OperatorShellTest {
                 "Content-Type",
                 "application/json",
                 "Authorization",
-                "Bearer 0perator");
+                "Bearer 0perator-0perator");
 
         assertThat(run("list", "--status=aborted").out())
                 .containsPattern("^transaction +status +age +branches +waits for +name +initiator +reason\n")

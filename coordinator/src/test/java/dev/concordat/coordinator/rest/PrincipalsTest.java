@@ -48,7 +48,7 @@ class PrincipalsTest {
         node = RunningNode.start(
                 directory.resolve("data"),
                 "--concordat.security.token-file=" + directory.resolve("tokens"),
-                "--concordat.security.token=shared-token-1");
+                "--concordat.security.token=the-shared-token");
     }
 
     @AfterAll
@@ -57,7 +57,7 @@ class PrincipalsTest {
     }
 
     private static Response as(String principal, String method, String path, @Nullable String body) {
-        String token = principal.equals("anyone") ? "shared-token-1" : "token-of-" + principal + "-1234";
+        String token = principal.equals("anyone") ? "the-shared-token" : "token-of-" + principal + "-1234";
         return node.send(method, path, body, "Authorization", "Bearer " + token, "Content-Type", "application/json");
     }
 

@@ -25,7 +25,7 @@ class ProblemPagesTest {
 
     @BeforeAll
     static void start() {
-        node = RunningNode.start(directory, "--concordat.security.token=caller-token-1");
+        node = RunningNode.start(directory, "--concordat.security.token=token-of-a-caller");
     }
 
     @AfterAll

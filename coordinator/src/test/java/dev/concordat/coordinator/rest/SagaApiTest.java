@@ -38,7 +38,9 @@ class SagaApiTest {
     @BeforeAll
     static void start() {
         node = RunningNode.start(
-                directory, "--concordat.security.operator-token=0perator", "--concordat.max-saga-lifetime=40d");
+                directory,
+                "--concordat.security.operator-token=0perator-0perator",
+                "--concordat.max-saga-lifetime=40d");
     }
 
     @AfterAll
@@ -234,7 +236,7 @@ class SagaApiTest {
         all.add("--coordinator=" + node.base());
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         PrintStream stream = new PrintStream(output, true, StandardCharsets.UTF_8);
-        Shell.run(all, Map.of("CONCORDAT_TOKEN", "0perator"), stream, stream);
+        Shell.run(all, Map.of("CONCORDAT_TOKEN", "0perator-0perator"), stream, stream);
         return output.toString(StandardCharsets.UTF_8);
     }
 }

@@ -85,7 +85,7 @@ class SecurityMatrixTest {
             Map.entry("searchHistory", "c-v"),
             Map.entry("searchActions", "--v"));
 
-    private static final String SHARED = "shared-token-1";
+    private static final String SHARED = "the-shared-token";
 
     /**
      * The kinds of caller. Each token is derived from the caller's name; a participant's name is {@code participant}.
