@@ -115,6 +115,7 @@ services:
       SERVER_PORT: "8711"
       SPRING_DATASOURCE_URL: jdbc:postgresql://postgres:5432/bank_a
       CONCORDAT_PARTICIPANT_NAME: bank-a
+      SPRING_PROFILES_ACTIVE: approvals
     ports: ["127.0.0.1:8711:8711"]
   bank-b:
     build: ./sample-bank/bank
@@ -127,6 +128,7 @@ services:
       SERVER_PORT: "8712"
       SPRING_DATASOURCE_URL: jdbc:postgresql://postgres:5432/bank_b
       CONCORDAT_PARTICIPANT_NAME: bank-b
+      SPRING_PROFILES_ACTIVE: approvals
     ports: ["127.0.0.1:8712:8712"]
   transfer:
     build: ./sample-bank/transfer
@@ -140,7 +142,7 @@ services:
       SPRING_DATASOURCE_URL: jdbc:postgresql://postgres:5432/transfer
       CONCORDAT_PARTICIPANT_NAME: transfer
       CONCORDAT_PROPAGATION_HOSTS: bank-a,bank-b
-      SPRING_PROFILES_ACTIVE: fees,events
+      SPRING_PROFILES_ACTIVE: fees,events,approvals
     volumes: ["transfer:/opt/transfer/transfer-data"]
     # Passed as flags, because a variable name cannot contain the dash in a bank's name.
     command: ["--transfer.banks.bank-a=http://bank-a:8711", "--transfer.banks.bank-b=http://bank-b:8712"]

@@ -21,7 +21,7 @@ services:
       mariadb:
         condition: service_healthy
     environment:
-      SPRING_PROFILES_ACTIVE: mariadb
+      SPRING_PROFILES_ACTIVE: mariadb,approvals
       SPRING_DATASOURCE_URL: jdbc:mariadb://mariadb:3306/bank_b
 
 volumes:

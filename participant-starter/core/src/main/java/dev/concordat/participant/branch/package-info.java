@@ -1,4 +1,4 @@
-/** The key that identifies a branch. */
+/** The key that identifies a branch, and the reason why one is cancelled. */
 @NullMarked
 package dev.concordat.participant.branch;
 

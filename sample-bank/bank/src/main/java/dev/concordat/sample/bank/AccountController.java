@@ -58,14 +58,14 @@ class AccountController {
         accounts.postEntry(branch(header), number(id), amount(request));
     }
 
-    private static int number(String id) {
+    static int number(String id) {
         if (!NUMBER.matcher(id).matches()) {
             throw new ProblemException(Accounts.unknownAccount(id));
         }
         return Integer.parseInt(id);
     }
 
-    private static TransactionHeader branch(String header) {
+    static TransactionHeader branch(String header) {
         try {
             return TransactionHeader.parse(header);
         } catch (IllegalArgumentException e) {
@@ -73,7 +73,7 @@ class AccountController {
         }
     }
 
-    private static Money amount(EntryRequest request) {
+    static Money amount(EntryRequest request) {
         try {
             Money amount = Money.parse(String.valueOf(request.amount()));
             if (amount.cents() != 0) {

@@ -12,7 +12,7 @@ import org.springframework.data.repository.ListCrudRepository;
 interface AccountRepository extends ListCrudRepository<Account, Integer> {
 
     /**
-     * Adds to the balance unless it would become negative. The check and the update are one statement, so no concurrent
+     * Adds to the balance unless it would fall below the held amount. The check and the update are one statement, so no concurrent
      * change can come between them.
      *
      * @return whether the account exists and has sufficient funds
@@ -20,9 +20,20 @@ interface AccountRepository extends ListCrudRepository<Account, Integer> {
     @Modifying
     @Query("""
             update account set balance_cents = balance_cents + :cents
-            where id = :id and balance_cents + :cents >= 0
+            where id = :id and balance_cents + :cents >= held_cents
             """)
     boolean add(int id, long cents);
+
+    /** Reserves an amount, and returns whether the account exists and has sufficient funds. */
+    @Modifying
+    @Query(
+            "update account set held_cents = held_cents + :cents where id = :id and balance_cents - :cents >= held_cents")
+    boolean hold(int id, long cents);
+
+    /** Frees a reserved amount, and returns whether the account holds that much. */
+    @Modifying
+    @Query("update account set held_cents = held_cents - :cents where id = :id and held_cents >= :cents")
+    boolean release(int id, long cents);
 
     /** Returns the account after waiting, up to the lock timeout, for the outcome of any prepared change to it. */
     @Lock(LockMode.PESSIMISTIC_READ)

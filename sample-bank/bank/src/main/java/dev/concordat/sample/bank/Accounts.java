@@ -32,12 +32,25 @@ class Accounts {
     @Transactional
     void postEntry(TransactionHeader branch, int id, Money amount) {
         if (!accounts.add(id, amount.cents())) {
-            throw new ProblemException(
-                    accounts.existsById(id) ? insufficientFunds(id) : unknownAccount(Integer.toString(id)));
+            throw refusal(accounts, id);
         }
         var key = new LedgerEntry.Key(
                 branch.transaction().value(), branch.branch().value());
         aggregates.insert(new LedgerEntry(key, id, amount.cents()));
+    }
+
+    /** Like {@link #postEntry}, but debits an amount that {@link Holds} has reserved. */
+    @Transactional
+    void debitHeld(TransactionHeader branch, int id, Money amount) {
+        if (!accounts.release(id, amount.cents())) {
+            throw refusal(accounts, id);
+        }
+        postEntry(branch, id, amount.negated());
+    }
+
+    static ProblemException refusal(AccountRepository accounts, int id) {
+        return new ProblemException(
+                accounts.existsById(id) ? insufficientFunds(id) : unknownAccount(Integer.toString(id)));
     }
 
     /**

@@ -14,6 +14,14 @@ interface BankClient {
     @PostExchange("/accounts/{number}/entries")
     void postEntry(@PathVariable int number, @RequestBody Entry entry);
 
+    /** Reserves an amount, as a step of the current saga. */
+    @PostExchange("/accounts/{number}/holds")
+    void hold(@PathVariable int number, @RequestBody Entry entry);
+
+    /** Debits a reserved amount, as a branch of the current saga. */
+    @PostExchange("/accounts/{number}/held-debits")
+    void debitHeld(@PathVariable int number, @RequestBody Entry entry);
+
     /** Returns the committed debits of an account. */
     @GetExchange("/accounts/{number}/debits")
     Debits debits(@PathVariable int number);

@@ -3,6 +3,7 @@ package dev.concordat.sample.transfer;
 import dev.concordat.sample.Money;
 import dev.concordat.sample.Problem;
 import dev.concordat.sample.ProblemException;
+import java.util.function.Consumer;
 import org.springframework.http.ProblemDetail;
 import org.springframework.stereotype.Component;
 import org.springframework.web.client.RestClientException;
@@ -24,8 +25,22 @@ class BankGateway {
      * @throws ProblemException if the bank rejects the entry or returns no usable response
      */
     void postEntry(AccountRef account, Money amount) {
+        call(account, bank -> bank.postEntry(account.number(), new BankClient.Entry(amount)));
+    }
+
+    /** Reserves an amount until the current saga ends. */
+    void hold(AccountRef account, Money amount) {
+        call(account, bank -> bank.hold(account.number(), new BankClient.Entry(amount)));
+    }
+
+    /** Debits the amount that the current saga has reserved. */
+    void debitHeld(AccountRef account, Money amount) {
+        call(account, bank -> bank.debitHeld(account.number(), new BankClient.Entry(amount)));
+    }
+
+    private void call(AccountRef account, Consumer<BankClient> request) {
         try {
-            banks.of(account).postEntry(account.number(), new BankClient.Entry(amount));
+            request.accept(banks.of(account));
         } catch (RestClientResponseException e) {
             throw new ProblemException(refusal(account, e));
         } catch (RestClientException e) {

@@ -29,6 +29,14 @@ final class Problems {
                 "There is no account %s; accounts are named as in bank-a/7.".formatted(account));
     }
 
+    static Problem approvalUnknown(String id) {
+        return new Problem(
+                HttpStatus.NOT_FOUND,
+                "approval-unknown",
+                "Unknown approval",
+                "There is no approval %s; use the id that POST /approvals returned.".formatted(id));
+    }
+
     static Problem insufficientFunds(AccountRef account) {
         return new Problem(
                 HttpStatus.CONFLICT,

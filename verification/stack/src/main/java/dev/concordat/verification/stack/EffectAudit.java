@@ -19,9 +19,14 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public record EffectAudit(long fees, long wrongFees, long events, long wrongEvents) {
 
-    /** The arguments that make the transfer service charge fees and publish events. */
-    public static final Map<String, List<String>> ENABLED =
-            Map.of("transfer", List.of("--spring.profiles.active=fees,events"));
+    /** The arguments that make the transfer service charge fees, publish events and accept approvals. */
+    public static final Map<String, List<String>> ENABLED = Map.of(
+            "transfer",
+            List.of("--spring.profiles.active=fees,events,approvals"),
+            "bank-a",
+            List.of("--spring.profiles.active=approvals"),
+            "bank-b",
+            List.of("--spring.profiles.active=approvals"));
 
     /** Returns the result that is expected after the given number of transfers. */
     public static EffectAudit expectedAfter(long transfers) {
