@@ -27,7 +27,7 @@ class Approvals {
     }
 
     /** Holds the funds, and returns the id of the suspended saga. */
-    @GlobalTransactional(name = "approval", saga = true, timeout = "3d")
+    @GlobalTransactional(name = "approval", saga = true, timeout = "${transfer.approval-timeout:3d}")
     public String request(TransferOrder order) {
         GlobalTransaction saga = GlobalTransactionContext.current().orElseThrow();
         records.open(
