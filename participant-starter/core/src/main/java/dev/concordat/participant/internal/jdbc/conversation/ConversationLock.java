@@ -218,7 +218,7 @@ final class ConversationLock {
         return locked(() -> {
             VoteAction action = conversation.requestVote();
             if (!hasEnded()) {
-                state = new HeldState.Voted();
+                state = HeldState.Voted.INSTANCE;
             }
             changed.signalAll();
             return action;

@@ -23,13 +23,13 @@ final class EndedBranches {
     private static final Duration RETENTION = Duration.ofHours(1);
 
     private final DeferredCallbacks callbacks;
-    private final RecentIds<CastVote> votes = new RecentIds<>(RETENTION, System::nanoTime);
+    private final RecentIds<VoteOutcome> votes = new RecentIds<>(RETENTION, System::nanoTime);
     private final RecentIds<HeldState.Ended> endReasons = new RecentIds<>(RETENTION, System::nanoTime);
     private final RecentIds<Boolean> abortedCalls = new RecentIds<>(RETENTION, System::nanoTime);
     private final Set<BranchKey> stopped = ConcurrentHashMap.newKeySet();
 
-    /** The vote of a formerly held branch, and the units of work whose callbacks wait for its outcome. */
-    private record CastVote(VoteOutcome vote, List<BranchKey> deferred) {}
+    /** The units of work whose callbacks wait for the outcome of a branch that has voted. */
+    private final RecentIds<List<BranchKey>> deferredWork = new RecentIds<>(RETENTION, System::nanoTime);
 
     EndedBranches(DeferredCallbacks callbacks) {
         this.callbacks = callbacks;
@@ -103,30 +103,26 @@ final class EndedBranches {
     }
 
     void recordVote(BranchKey key, VoteOutcome vote, List<BranchKey> deferred) {
-        votes.put(
-                key.toString(),
-                new CastVote(
-                        vote,
-                        List.copyOf(
-                                deferred.stream().filter(callbacks::hasPending).toList())));
+        List<BranchKey> pending =
+                deferred.stream().filter(callbacks::hasPending).toList();
+        if (!pending.isEmpty()) {
+            deferredWork.put(key.toString(), pending);
+        }
+        votes.put(key.toString(), vote);
     }
 
     Optional<VoteOutcome> vote(BranchKey key) {
-        return votes.get(key.toString()).map(CastVote::vote);
+        return votes.get(key.toString());
     }
 
     void fireCallbacks(BranchKey key, boolean committed) {
-        votes.get(key.toString())
-                .filter(castVote -> !castVote.deferred().isEmpty())
-                .ifPresent(castVote -> {
-                    castVote.deferred().forEach(workKey -> callbacks.fire(workKey, committed));
-                    votes.put(key.toString(), new CastVote(castVote.vote(), List.of()));
-                });
+        deferredWork.get(key.toString()).ifPresent(deferred -> {
+            deferred.forEach(workKey -> callbacks.fire(workKey, committed));
+            deferredWork.put(key.toString(), List.of());
+        });
     }
 
     boolean hasPendingCallbacks(BranchKey key) {
-        return votes.get(key.toString())
-                .filter(castVote -> castVote.deferred().stream().anyMatch(callbacks::hasPending))
-                .isPresent();
+        return deferredWork.get(key.toString()).orElse(List.of()).stream().anyMatch(callbacks::hasPending);
     }
 }

@@ -13,6 +13,9 @@ sealed interface HeldState {
 
     /** Its vote has been requested. */
     record Voted() implements Ended {
+
+        static final Voted INSTANCE = new Voted();
+
         @Override
         public String reason() {
             return "it has voted already";

@@ -301,7 +301,7 @@ final class HeldTransaction {
             VoteOutcome result = voter.execute(action, this::timeLeft, this::withReceipts);
             Vote vote = result.vote();
             conversationLock.recordVote(vote);
-            manager.onEnd(this, vote, callbacks.keys(), new HeldState.Voted());
+            manager.onEnd(this, vote, callbacks.keys(), HeldState.Voted.INSTANCE);
             return result;
         } finally {
             voteLock.unlock();
