@@ -3,7 +3,9 @@ package dev.concordat.coordinator.runtime;
 import dev.concordat.coordinator.transaction.Branch;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Decided;
+import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Decision;
+import dev.concordat.protocol.internal.TurnPrefix;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashSet;
@@ -77,7 +79,16 @@ public final class UnlistedBranches {
         }
         Branch listed = decided.branches().find(inquiry.branch());
         return listed == null
-                || (inquiry.participant() != null && !listed.participant().equals(inquiry.participant()));
+                ? !isOfCancelledTurn(decided, inquiry.branch())
+                : inquiry.participant() != null && !listed.participant().equals(inquiry.participant());
+    }
+
+    /** A saga has no branch of such a turn. A turn that it has kept enlists a step or a guard before its work. */
+    private static boolean isOfCancelledTurn(Decided decided, BranchId branch) {
+        int turn = TurnPrefix.turnOf(branch);
+        return decided.isSaga()
+                && turn > 0
+                && !decided.branches().anyMatch(kept -> TurnPrefix.turnOf(kept.id()) == turn);
     }
 
     private synchronized boolean recordAndMayLog(BranchInquiry inquiry) {

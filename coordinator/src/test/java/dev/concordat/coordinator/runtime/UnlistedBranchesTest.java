@@ -13,6 +13,7 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -33,6 +34,20 @@ class UnlistedBranchesTest {
     @CsvSource({"1, bank, 0", "2, bank, 1", "1, shop, 1"})
     void countsABranchThatTheCommitDoesNotList(String branch, String participant, long count) {
         unlisted.record(inquiry(branch, participant), after(new Command.DecideCommit(ID, LISTED)));
+
+        assertThat(unlisted.count()).isEqualTo(count);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"t1.1, 0", "t2.2, 1", "2, 1"})
+    void ignoresTheBranchesOfASagasCancelledTurn(String branch, long count) {
+        BranchSpec kept = new BranchSpec(new BranchId("t2.1"), new ParticipantName("bank"), null, Vote.PREPARED);
+        CoordinatorState begun = after(new Command.Begin(ID, null, Duration.ofMinutes(1), null, true));
+
+        unlisted.record(
+                inquiry(branch, "bank"),
+                Protocol.apply(begun, new Command.DecideCommit(ID, List.of(kept)), begun.now())
+                        .state());
 
         assertThat(unlisted.count()).isEqualTo(count);
     }
