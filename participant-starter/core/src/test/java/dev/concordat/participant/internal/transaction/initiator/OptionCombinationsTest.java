@@ -164,7 +164,7 @@ class OptionCombinationsTest {
 
     private static String purpose(Throwable call) {
         String stack = Arrays.toString(call.getStackTrace());
-        return Stream.of("Cuts.take", "Suspensions.claim", "Initiator.commit", "Sagas.begin")
+        return Stream.of("Cuts.take", "TurnClaims.claim", "Initiator.commit", "Sagas.begin")
                 .filter(stack::contains)
                 .findFirst()
                 .orElseThrow();
