@@ -3,7 +3,7 @@
 import * as api from './api.js'
 import { html, nothing } from './lit.js'
 import { confirm } from './confirm.js'
-import { errorInWords, isOpen, orderOf } from './explain.js'
+import { errorInWords, isOwing, orderOf } from './explain.js'
 import { ask, forOperators, icon, label, toast } from './ui.js'
 
 const RETRIES_AT_ONCE = 8
@@ -12,14 +12,15 @@ const ANSWER_CHECKS = 8
 const ANSWER_PAUSE = 500
 
 /**
- * Polls for the result of a retry. Returns null if the transaction completed, otherwise the reason why it is still open.
+ * Polls for the result of a retry. Returns null if every branch has acknowledged, otherwise the reason why one has not.
  * @param asked the response to the retry
  */
 async function answer(asked) {
   const before = new Map(asked.branches.map(branch => [branch.branch, branch.attempts]))
   for (let check = 0; check < ANSWER_CHECKS; check++) {
     await new Promise(resolve => { setTimeout(resolve, ANSWER_PAUSE) })
-    const open = (await api.get(`/v1/transactions/${asked.transaction}`)).branches.filter(isOpen)
+    const current = await api.get(`/v1/transactions/${asked.transaction}`)
+    const open = current.branches.filter(branch => isOwing(current, branch))
     if (!open.length) {
       return null
     }
@@ -47,14 +48,14 @@ export async function retry(ids) {
     }
   }
   await Promise.all(Array.from({ length: RETRIES_AT_ONCE }, work))
-  const result = all === 1 ? '' : ` ${all - failures.length - obstacles.length} of ${all} have completed.`
+  const result = all === 1 ? '' : ` ${all - failures.length - obstacles.length} of ${all} are no longer stuck.`
   if (failures.length) {
     const which = all === 1 ? 'The retry' : `${failures.length} of ${all} retries`
     toast(`${which} failed.${result} ${failures[0].message}`, 'bad')
   } else if (obstacles.length) {
     toast(`Retried.${result} ${obstacles[0]}`, 'warn')
   } else {
-    toast(all === 1 ? 'Retried: the transaction has completed.' : 'Retried: all transactions have completed.')
+    toast(all === 1 ? 'Retried: it is no longer stuck.' : 'Retried: they are no longer stuck.')
   }
 }
 

@@ -100,6 +100,7 @@ export const runningSagas = async () => (await get('/v1/sagas')).items
 export const participants = async () => (await get('/v1/participants')).participants
 export const locks = after => get(query('/v1/locks', { after }))
 export const deadlocks = async () => (await get('/v1/deadlocks')).items
+export const actions = async limit => (await get(query('/v1/actions', { limit }))).items
 export const cluster = () => get('/v1/cluster')
 export const undecided = async () => (await get('/v1/undecided')).items
 export const unlisted = async id => (await get(`${at(id)}/unlisted`)).items
@@ -132,7 +133,7 @@ export async function transaction(id, hasHistory) {
     }
     throw problem
   }
-  if (known.saga && known.status === 'active') {
+  if (known.saga && known.status === 'active' && !known.suspendedAt) {
     return { ...known, turn: await get(`/v1/sagas/${encodeURIComponent(id)}`).catch(() => undefined) }
   }
   return (known.summary && await written()) || known

@@ -8,33 +8,34 @@ const PATIENCE = 5_000
 /** Whether a branch prevents a decided transaction from completing. */
 export const isOpen = branch => ['enlisted', 'prepared', 'hazard'].includes(branch.state)
 
-/** Whether a decided transaction has a failed delivery, or a hazard that an operator must inspect. */
-export const isStuck = transaction => transaction.decision !== undefined
-  && transaction.branches.some(branch => branch.state === 'hazard' || (isOpen(branch) && branch.lastError))
+/** Whether a branch has yet to execute the decision, or the cancel of a saga's failed turn. */
+export const isOwing = (transaction, branch) => isOpen(branch)
+  && Boolean(transaction.decision || branch.waitsFor || ['cancelling', 'hazard'].includes(branch.stepState))
+
+const isFailing = (transaction, branch) => isOwing(transaction, branch) && Boolean(branch.state === 'hazard' || branch.lastError)
+
+/** Whether a transaction has a failed delivery, or a hazard that an operator must inspect. */
+export const isStuck = transaction => transaction.branches.some(branch => isFailing(transaction, branch))
 
 export const isStep = branch => branch.kind === 'step'
 
-/** The decision as it applies to one branch: even a commit cancels a step that has no vote. */
-export const orderOf = (transaction, branch) => (transaction.decision && isStep(branch) && !branch.vote ? 'abort' : transaction.decision)
+/** The decision as it applies to one branch: even a commit cancels a step that has no vote. Without a decision, only a failed turn's cancel is sent. */
+export const orderOf = (transaction, branch) => (!transaction.decision || (isStep(branch) && !branch.vote) ? 'abort' : transaction.decision)
 
 const isToBeCancelled = (transaction, branch) => isStep(branch) && orderOf(transaction, branch) === 'abort'
 
-/** Describes how far a saga's step has come. */
-export function progress(transaction, step) {
-  const cancel = isToBeCancelled(transaction, step)
-  if (!isOpen(step)) {
-    return { committed: 'confirmed', aborted: 'cancelled', 'read-only': 'nothing to undo' }[step.state] ?? 'resolved'
+/** Returns a step's name, or the id of any other branch. */
+export const nameOf = branch => branch.name ?? branch.branch
+
+/** Describes why an open step makes no progress; undefined if its state says everything. */
+export function holdup(transaction, step) {
+  if (!isOwing(transaction, step)) {
+    return undefined
   }
   if (step.waitsFor) {
-    return `waits for branch ${step.waitsFor}`
+    return `waits for ${transaction.branches.find(other => other.branch === step.waitsFor)?.name ?? `branch ${step.waitsFor}`}`
   }
-  if (!transaction.decision) {
-    return step.lastError ? 'cancel failed' : step.vote ? 'done' : 'started'
-  }
-  if (step.lastError) {
-    return cancel ? 'cancel failed' : 'confirm failed'
-  }
-  return cancel ? 'cancelling' : 'confirming'
+  return step.lastError && (isToBeCancelled(transaction, step) ? 'cancel failed' : 'confirm failed')
 }
 
 const REASONS = {
@@ -118,20 +119,24 @@ function undecided(transaction, now) {
       act: false,
     }
   }
-  if (transaction.turn?.state === 'suspended') {
+  if (transaction.suspendedAt) {
     return quiet('It is suspended, and waits for a request that resumes it.', 'Nothing to do. If it is not committed before its deadline, it is aborted.')
   }
   if (transaction.turn?.state === 'cancelling') {
-    return quiet('Its latest turn has failed, and is being undone. It can be resumed afterwards.',
-      transaction.branches.some(branch => branch.lastError)
-        ? 'Fix the cause of the error below. The show command explains how to retry or resolve that step.'
-        : 'Nothing to do.')
+    const failing = transaction.branches.find(branch => isFailing(transaction, branch))
+    return failing ? {
+      tone: 'warning',
+      headline: `A turn has failed, and ${failing.participant} has not cancelled its step ${nameOf(failing)}.`,
+      meaning: 'The steps of earlier turns stay in effect. The saga cannot be resumed until this turn is undone.',
+      next: 'Fix the cause of the error and retry. Or undo the step manually, and record that its change is not there.',
+      act: true,
+    } : quiet('A turn has failed, and is being undone.', 'Nothing to do. The saga is then suspended, and can be resumed.')
   }
   if (isAbandoned(transaction.turn, now)) {
     return {
       tone: 'warning',
       headline: 'It is not suspended, and its request may have died.',
-      meaning: 'No other request can resume it, and its steps stay in effect until its deadline.',
+      meaning: 'Its steps stay in effect until it is resumed or aborted, or its deadline passes.',
       next: 'Check whether the request is still running. If it is not, abort the saga to cancel its steps.',
       act: false,
     }
@@ -250,7 +255,7 @@ export function explain(transaction, now) {
   if (stopped) {
     return {
       tone: 'alarm',
-      headline: `${stopped.participant} cannot cancel its step.`,
+      headline: `${stopped.participant} cannot cancel its step${stopped.name ? ` ${stopped.name}` : ''}.`,
       meaning: 'Steps are cancelled last first, so the earlier ones wait. This cancel is not retried automatically.',
       next: 'Fix the cause of the error and retry. Or undo the step manually, and record that its change is not there.',
       act: true,

@@ -31,6 +31,13 @@ export const eventInWords = event => WORDS[event] ?? event
 /** The detail of a branch event starts with the branch id. */
 const branchOf = event => (event.event.startsWith('branch-') ? event.detail?.split(/[ :]/)[0] : undefined)
 
+/** Returns an event's detail, with a step's name in place of its id. */
+export function detailOf(event, transaction) {
+  const detail = event.detail?.replace(/^requested: (?=requested: )/, '') ?? ''
+  const step = transaction.branches.find(branch => branch.name && branch.branch === branchOf(event))
+  return step ? step.name + detail.slice(step.branch.length) : detail
+}
+
 /**
  * Positions instants so that each gap grows with the logarithm of its length, which fits milliseconds and hours in one
  * chart.
@@ -120,7 +127,7 @@ export function timeline(transaction, now) {
           const start = own.length ? Math.min(first, Date.parse(own[0].at)) : first
           const end = branch.acknowledgedAt ? Date.parse(branch.acknowledgedAt) : undefined
           const known = end !== undefined && events.some(event => Date.parse(event.at) === end) ? end : undefined
-          return lane(branch.participant, `branch ${branch.branch}`, own, { from: start, to: known ?? last, open: known === undefined && !ended }, x, row + 1, form)
+          return lane(branch.participant, branch.name ?? `branch ${branch.branch}`, own, { from: start, to: known ?? last, open: known === undefined && !ended }, x, row + 1, form)
         })}
       </svg>
     </div>`

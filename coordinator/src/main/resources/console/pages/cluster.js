@@ -6,6 +6,7 @@ import { live } from '../live.js'
 import { count } from '../format.js'
 import { failure, forOperators, loading, onlyOperators, table, toast } from '../ui.js'
 import { add, handOver, remove } from '../members.js'
+import { deeds } from '../deeds.js'
 import { NODE_COLUMNS, toleranceInWords } from '../health.js'
 
 async function backup() {
@@ -27,8 +28,10 @@ function elsewhere(cluster) {
 export default ({ paint }) => {
   let cluster = null
   let problem = null
+  const done = deeds(paint)
 
   async function poll() {
+    done.refresh()
     try {
       cluster = await api.cluster()
       problem = null
@@ -80,6 +83,7 @@ export default ({ paint }) => {
         ${elsewhere(cluster)}
         ${canChange() ? html`<p class="buttons">${button('Add a node …', then(add))}</p>` : html`<p class="hint">Changes of the cluster and backups need a leader.</p>`}
         ${onlyOperators('To change the cluster, or for a backup,')}
+        ${done.view()}
         <h2>The log of ${cluster.node}</h2>
         <dl class="facts">
           ${fact('Last entry', count(cluster.log.lastIndex))}

@@ -8,15 +8,17 @@ import { html, nothing } from '../lit.js'
 import { live, now } from '../live.js'
 import { cure, errorInWords, isAbandoned, resolvable } from '../explain.js'
 import { ago, plural, since } from '../format.js'
-import { empty, forOperators, icon, loading, onlyOperators, state, table, transactionLink } from '../ui.js'
+import { empty, forOperators, icon, label, loading, onlyOperators, state, table, transactionLink } from '../ui.js'
 import { abortButton, resolveButton, retryButton } from '../actions.js'
 import { isStale } from '../health.js'
 import { deeds } from '../deeds.js'
 import { undecided } from '../undecided.js'
 
+const STEP_STATES = { commit: 'confirming', abort: 'cancelling' }
+
 const COLUMNS = [
-  { title: 'Transaction', cell: debt => transactionLink(debt.transaction, debt.name) },
-  { title: 'Branch', cell: debt => html`<code>${debt.branch}</code> ${state(debt.state)}` },
+  { title: 'Transaction', cell: debt => html`${transactionLink(debt.transaction, debt.name)} ${label(debt)}` },
+  { title: 'Branch', cell: debt => html`<code>${debt.step ?? debt.branch}</code> ${state(debt.step && debt.state !== 'hazard' ? STEP_STATES[debt.decision] : debt.state)}` },
   { title: 'Decided', cell: debt => html`to ${debt.decision}, ${ago(debt.since)}` },
   { title: 'Asked', kind: 'number', cell: debt => `${debt.attempts} ×` },
 ]
@@ -85,13 +87,13 @@ const abandoned = sagas => html`
 export default ({ paint }) => {
   let participants
   let sagas = []
-  const done = deeds()
+  const done = deeds(paint)
   return {
     title: () => 'In doubt',
     async poll() {
+      done.refresh()
       participants = await api.participants().catch(() => undefined)
       sagas = (await api.runningSagas().catch(() => sagas)).filter(saga => isAbandoned(saga, now()))
-      await done.poll()
       paint()
     },
     view() {

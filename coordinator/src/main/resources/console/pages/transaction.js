@@ -4,12 +4,12 @@ import * as api from '../api.js'
 import { causeOf } from '../aborts.js'
 import { html, nothing } from '../lit.js'
 import { live, now, viewer } from '../live.js'
-import { calls, explain, explainMiscount, explainUnlisted, isOpen, isStep, progress, resolvable } from '../explain.js'
+import { calls, explain, explainMiscount, explainUnlisted, holdup, isOpen, isOwing, isStep, nameOf, resolvable } from '../explain.js'
 import { at, due, duration, local, since } from '../format.js'
 import { failure, forOperators, icon, label, loading, onlyOperators, state, status, table, toast } from '../ui.js'
 import { abortButton, resolveButton, retryButton } from '../actions.js'
 import { idIn } from '../pasted.js'
-import { eventInWords, timeline } from '../timeline.js'
+import { detailOf, eventInWords, timeline } from '../timeline.js'
 import { undecided } from '../undecided.js'
 
 const TONES = { calm: 'check', warning: 'triangle', alarm: 'triangle' }
@@ -71,9 +71,20 @@ export default ({ paint, argument }) => {
     return html`<h2>Steps</h2>
       ${all.length ? table('Steps', [
         { title: 'Step', cell: step => all.indexOf(step) + 1 },
-        ...columns().slice(0, 2),
-        { title: 'Progress', cell: step => state(step.state, progress(shown, step)) },
+        { title: 'Name', kind: 'name', cell: step => html`<code>${nameOf(step)}</code>` },
+        columns()[1],
+        { title: 'State', cell: step => html`${state(step.stepState ?? step.state)} <span class="muted">${holdup(shown, step)}</span>` },
+        ...columns().slice(-2),
       ], all, step => step.branch) : html`<p class="none">No step has started.</p>`}`
+  }
+
+  function branches() {
+    const others = shown.branches.filter(branch => !isStep(branch))
+    if (others.length) {
+      return html`<h2>Branches</h2>${table('Branches', columns(), others, branch => branch.branch)}`
+    }
+    return shown.saga ? nothing : html`<h2>Branches</h2>
+      <p class="none">${shown.decision ? 'Its decision lists no branch.' : 'None is enlisted yet. A commit can still list branches that services hold.'}</p>`
   }
 
   const record = branch => resolveButton(shown, branch, `Record what you found at ${branch.participant} …`, poll)
@@ -85,7 +96,7 @@ export default ({ paint, argument }) => {
   function byHand(branch) {
     const { allowed, why } = resolvable(branch, participants)
     return html`<p class="buttons">${allowed ? record(branch) : nothing}
-      <span class="hint">${allowed ? `Only if ${branch.participant} ${isStep(branch) ? 'can never complete this step' : 'will never come back'}: otherwise it completes branch ${branch.branch} itself.` : why}</span></p>`
+      <span class="hint">${allowed ? `Only if ${branch.participant} ${isStep(branch) ? 'can never complete this step' : 'will never come back'}: otherwise it completes ${isStep(branch) ? 'step' : 'branch'} ${nameOf(branch)} itself.` : why}</span></p>`
   }
 
   /** "Nothing to do" would contradict a warning about open or omitted branches, or about the calls. */
@@ -162,18 +173,17 @@ export default ({ paint, argument }) => {
         ${fact('Aborted by', shown.abortedBy)}
         ${fact('Had work at', shown.participants?.join(', '))}
         ${fact('Created', at(shown.createdAt))}
-        ${fact(shown.turn?.state === 'suspended' ? 'Suspended' : 'Running since', shown.turn && at(shown.turn.since))}
+        ${shown.suspendedAt ? fact('Suspended', at(shown.suspendedAt)) : fact(shown.turn?.state === 'cancelling' ? 'Turn failed' : 'Running since', shown.turn && at(shown.turn.since))}
         ${fact('Decided', shown.decidedAt && html`to ${shown.decision}, ${at(shown.decidedAt)}`)}
         ${fact('Ended', shown.completedAt && at(shown.completedAt))}
         ${fact('Took', shown.completedAt ? duration(Date.parse(shown.completedAt) - Date.parse(shown.createdAt)) : html`${since(shown.createdAt)} so far`)}
         ${fact('Calls', calls(shown))}
         ${fact('Deadline', !shown.decision && shown.deadline && due(shown.deadline))}
       </dl>
-      ${shown.saga ? steps() : nothing}
-      <h2>Branches</h2>
-      ${shown.branches.length ? table('Branches', columns(), shown.branches, branch => branch.branch) : html`<p class="none">${shown.decision ? 'Its decision lists no branch.' : 'None is enlisted yet. A commit can still list branches that services hold.'}</p>`}
-      ${shown.decision ? forOperators(shown.branches.filter(branch => isOpen(branch) && !branch.waitsFor && branch.state !== 'hazard').map(byHand)) : nothing}
-      ${errors().map(branch => html`<p class="evidence"><span class="muted">Last error of ${branch.participant}, branch ${branch.branch}</span> <samp>${branch.lastError}</samp></p>`)}
+      ${shown.saga || shown.branches.some(isStep) ? steps() : nothing}
+      ${branches()}
+      ${forOperators(shown.branches.filter(branch => isOwing(shown, branch) && !branch.waitsFor && branch.state !== 'hazard').map(byHand))}
+      ${errors().map(branch => html`<p class="evidence"><span class="muted">Last error of ${branch.participant}, ${isStep(branch) ? 'step' : 'branch'} ${nameOf(branch)}</span> <samp>${branch.lastError}</samp></p>`)}
       <h2>Timeline</h2>
       ${shown.summary ? nothing : timeline(shown, now())}
       <details ?open=${Boolean(shown.summary)}>
@@ -181,7 +191,7 @@ export default ({ paint, argument }) => {
         ${table('Events', [
           { title: 'Time', cell: event => html`<time datetime=${event.at} title=${event.at}>${local(event.at)}<span class="muted">.${event.at.slice(20, 23)}</span></time>` },
           { title: 'Event', cell: event => eventInWords(event.event) },
-          { title: 'Detail', cell: event => event.detail?.replace(/^requested: (?=requested: )/, '') ?? '' },
+          { title: 'Detail', kind: 'reason', cell: event => detailOf(event, shown) },
         ], shown.timeline, (event, row) => row)}
       </details>`
   }

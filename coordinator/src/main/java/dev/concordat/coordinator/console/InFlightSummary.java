@@ -6,6 +6,7 @@ import dev.concordat.coordinator.transaction.BranchState;
 import dev.concordat.coordinator.transaction.Committing;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
+import dev.concordat.coordinator.transaction.Label;
 import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.coordinator.transaction.Undelivered;
 import dev.concordat.protocol.ParticipantName;
@@ -156,11 +157,14 @@ record InFlightSummary(int active, int committing, int aborting, StuckTransactio
         }
 
         private static StuckTransactions.StuckBranch toStuckBranch(Undelivered decided, Branch branch) {
+            Label label = decided.header().label();
             LogTime next = branch.delivery().nextAttemptAt();
             return new StuckTransactions.StuckBranch(
                     decided.id().value(),
                     decided.header().name(),
+                    label == null ? null : label.text(),
                     branch.id().value(),
+                    branch.spec().name(),
                     branch.state().wireName(),
                     branch.orderAfter(decided.decision()).wireName(),
                     decided.decidedAt().instant(),

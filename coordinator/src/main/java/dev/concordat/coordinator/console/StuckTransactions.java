@@ -29,13 +29,17 @@ record StuckTransactions(
     /**
      * A stuck branch with its delivery details.
      *
+     * @param label the transaction's business key
+     * @param step the name of a saga's step
      * @param decision {@code commit} or {@code abort}
      * @param since the time of the decision
      */
     record StuckBranch(
             String transaction,
             @Nullable String name,
+            @Nullable String label,
             String branch,
+            @Nullable String step,
             String state,
             String decision,
             Instant since,

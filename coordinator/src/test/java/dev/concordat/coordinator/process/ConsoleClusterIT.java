@@ -67,6 +67,11 @@ class ConsoleClusterIT {
             }
             assertThat(run(cluster, "doctor")).contains("2 of 3 nodes up, survives no further failure");
 
+            row(atLeader, follower).getByText("Remove").click();
+            atLeader.getByRole(AriaRole.DIALOG).locator(".danger").click();
+            assertThat(atLeader.getByRole(AriaRole.DIALOG)).containsText("Nothing was changed", EVENTUALLY);
+            assertThat(atLeader.locator("[data-label=Result]")).containsText("refused", EVENTUALLY);
+
             cluster.kill(leader);
             assertThat(atFollower.locator("#banner")).containsText("The majority is lost", PROMPTLY);
             assertThat(atFollower.locator("#banner")).containsText("A majority needs 1 more node");
@@ -89,7 +94,7 @@ class ConsoleClusterIT {
     }
 
     private static Locator row(Page page, int node) {
-        return page.getByRole(AriaRole.ROW, new Page.GetByRoleOptions().setName(name(node)));
+        return page.getByLabel("Nodes").getByRole(AriaRole.ROW, new Locator.GetByRoleOptions().setName(name(node)));
     }
 
     private static String run(ProcessCluster cluster, String command) {

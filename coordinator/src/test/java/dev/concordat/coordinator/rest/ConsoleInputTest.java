@@ -178,6 +178,47 @@ class ConsoleInputTest {
     }
 
     @Test
+    void findsATransactionByItsBusinessKeyAndShowsItAsText() {
+        String key = "<img src=x> 4711";
+        String id = post("/v1/transactions", "{\"label\":\"" + key + "\"}").text("transaction");
+        String other = begin("unlabelled");
+        page.navigate(node.base() + "/console/transactions");
+
+        search("Business key", key);
+
+        assertThat(page.getByRole(AriaRole.TABLE)).containsText(id);
+        assertThat(content()).not().containsText(other);
+        page.getByText(id).click();
+        assertThat(page.locator("h1")).containsText(key);
+        assertThat(page.locator("main img")).hasCount(0);
+    }
+
+    @Test
+    void abortOfAServicesOpenTransactionNamesTheOperatorAndIsListed() {
+        String id = node.newId().value();
+        post("/v1/undecided", """
+                {"participant":"orders","instance":"o1","transactions":[
+                  {"transaction":"%s","initiator":"orders","label":"order 17","holders":["orders/o1","stock/s2"]}]}
+                """.formatted(id));
+        page.navigate(node.base() + "/console/transactions?label=Order+17");
+        click("Abort");
+        page.getByLabel("Why").fill("it blocks the night run");
+        click("Yes, abort it");
+        assertThat(page.locator(".toast")).containsText("The abort is decided");
+
+        page.navigate(node.base() + "/console/in-doubt");
+        Locator action = page.getByLabel("Recent operator actions")
+                .getByRole(AriaRole.ROW)
+                .filter(new Locator.FilterOptions().setHasText(id));
+        assertThat(action.getByRole(AriaRole.CELL))
+                .containsText(new String[] {"alice", "abort", "done", "it blocks the night run"});
+
+        action.getByRole(AriaRole.LINK).click();
+        assertThat(page.locator("main .facts"))
+                .containsText(Pattern.compile("Aborted by\\s*alice\\s*Had work at\\s*orders, stock"));
+    }
+
+    @Test
     void refusedAbortStaysOnTheScreenWithItsReason() {
         String id = begin("refused");
         page.navigate(node.base() + "/console/transactions/" + id);

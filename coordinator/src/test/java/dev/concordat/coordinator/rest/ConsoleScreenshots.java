@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.rest;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.microsoft.playwright.Browser.NewContextOptions;
 import com.microsoft.playwright.Page;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -25,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Generates the screenshots for the documentation: three nodes and a working bank for the overview, and then a clinic that
- * is down and a ledger that cannot prove the outcome of its branch. {@code -Dconsole.pictures} names the directory, and {@code
+ * is down and a ledger that cannot prove the outcome of its branch, a saga, and at last a stopped node. {@code -Dconsole.pictures} names the directory, and {@code
  * -Dconsole.all-looks=true} adds dark and phone variants.
  */
 @SequentialApplicationTests
@@ -35,6 +37,7 @@ class ConsoleScreenshots {
     private static final Duration HEALTHY_DURATION = Duration.ofSeconds(35);
     private static final Duration STUCK_DURATION = Duration.ofSeconds(8);
     private static final long PAUSE_NANOS = 60_000_000;
+    private static final AtomicInteger KEYS = new AtomicInteger(80_000);
     private static final List<String> NAMES =
             List.of("Transfers.transfer", "Rents.collect", "Payroll.pay", "Refunds.refund");
 
@@ -64,6 +67,7 @@ class ConsoleScreenshots {
     private Path directory = Path.of("");
 
     private String stuck = "";
+    private String saga = "";
 
     @Test
     void generatesScreenshots() throws IOException, InterruptedException {
@@ -87,21 +91,45 @@ class ConsoleScreenshots {
             capture(browser, leader(n1, n2, n3).base(), "overview");
 
             register(n1, "clinic", "c-1", "http://127.0.0.1:" + Ports.free(), "PT1S");
-            stuck = commit(n1, "monthly closing", "bank-a", "ledger");
-            commit(n1, "appointment 4711", "bank-b", "clinic");
-            commit(n1, "appointment 4712", "bank-a", "clinic");
+            stuck = commit(n1, "Ledger.close", "2026-11", "bank-a", "ledger");
+            commit(n1, "Visits.book", "4711", "bank-b", "clinic");
+            commit(n1, "Visits.book", "4712", "bank-a", "clinic");
+            saga = suspendSaga(n1);
+            n1.post("/v1/transactions/" + stuck + "/retry", "{}");
             Thread.sleep(STUCK_DURATION);
-            capture(browser, leader(n1, n2, n3).base(), "in-doubt", "transaction", "participants", "cluster");
+            capture(browser, leader(n1, n2, n3).base(), "in-doubt", "transaction", "saga", "participants");
             traffic.interrupt();
             traffic.join();
             NAMES.forEach(name -> {
                 if (name.startsWith("Re")) {
                     abort(n1, name);
                 }
-                commit(n1, name, "bank-a", "bank-b");
+                commit(n1, name, nextKey(), "bank-a", "bank-b");
             });
             capture(browser, leader(n1, n2, n3).base(), "transactions");
+
+            RunningNode leader = leader(n1, n2, n3);
+            (leader.equals(n3) ? n2 : n3).close();
+            leader.send("DELETE", "/v1/cluster/members/" + leader.log().status().node() + "?reason=a+new+disk", null);
+            await().until(() -> leader.log().status().failureTolerance() == 0);
+            capture(browser, leader.base(), "cluster");
         }
+    }
+
+    private static String nextKey() {
+        return "payment " + KEYS.incrementAndGet();
+    }
+
+    private static String suspendSaga(RunningNode node) {
+        String id = node.post("/v1/sagas", """
+                {"name":"book-trip","label":"trip 4711","timeout":"72h"}""").text("transaction");
+        List<String> steps = List.of("hold-seat", "authorize-card");
+        for (int step = 0; step < steps.size(); step++) {
+            node.post("/v1/transactions/" + id + "/branches", """
+                    {"branch":"%d","participant":"bank-a","kind":"step","name":"%s","vote":"prepared"}""".formatted(step + 1, steps.get(step)));
+        }
+        node.post("/v1/sagas/" + id + "/suspend", "{\"turn\":0}");
+        return id;
     }
 
     /** Returns the leader, which knows the replication progress of the other nodes. */
@@ -127,14 +155,16 @@ class ConsoleScreenshots {
             for (int turn = 0; !Thread.currentThread().isInterrupted(); turn++) {
                 String name = NAMES.get(turn * 7 % NAMES.size());
                 callers.execute(
-                        turn % 70 == 5 ? () -> abort(node, name) : () -> commit(node, name, "bank-a", "bank-b"));
+                        turn % 70 == 5
+                                ? () -> abort(node, name)
+                                : () -> commit(node, name, nextKey(), "bank-a", "bank-b"));
                 LockSupport.parkNanos((long) (PAUSE_NANOS * (1 + Math.sin(turn / 60.0) * 0.6)));
             }
         }
     }
 
-    private static String commit(RunningNode node, String name, String first, String second) {
-        return decide(node, name, "commit", """
+    private static String commit(RunningNode node, String name, String key, String first, String second) {
+        return decide(node, name, key, "commit", """
                 {"await":"decision","branches":[{"branch":"1","participant":"%s","vote":"prepared"},
                 {"branch":"2","participant":"%s","vote":"prepared"}]}""".formatted(first, second));
     }
@@ -143,12 +173,12 @@ class ConsoleScreenshots {
         String cause = name.startsWith("Rents")
                 ? "the method threw com.example.LeaseEndedException"
                 : "the method threw com.example.UnknownAccountException after a POST call to bank-b failed with status 404";
-        decide(node, name, "abort", "{\"reason\":\"" + cause + "\"}");
+        decide(node, name, nextKey(), "abort", "{\"reason\":\"" + cause + "\"}");
     }
 
-    private static String decide(RunningNode node, String name, String decision, String body) {
+    private static String decide(RunningNode node, String name, String key, String decision, String body) {
         String id = node.newId().value();
-        String origin = OriginHeader.of(new Origin("payments", name)).getOrDefault(OriginHeader.NAME, "");
+        String origin = OriginHeader.of(new Origin("payments", name, key)).getOrDefault(OriginHeader.NAME, "");
         node.send(
                 "POST",
                 "/v1/transactions/" + id + "/" + decision,
@@ -172,6 +202,7 @@ class ConsoleScreenshots {
                             switch (name) {
                                 case "overview" -> "";
                                 case "transaction" -> "/transactions/" + stuck;
+                                case "saga" -> "/transactions/" + saga;
                                 default -> "/" + name;
                             };
                     page.navigate(base + "/console" + address);
@@ -182,8 +213,12 @@ class ConsoleScreenshots {
                     if (name.equals("overview")) {
                         assertThat(page.getByLabel("Recent aborts")).isVisible();
                     }
-                    int height = (Integer) page.evaluate(
-                            "Math.round(document.querySelector('main').getBoundingClientRect().bottom) + 30");
+                    if (List.of("in-doubt", "cluster").contains(name)) {
+                        assertThat(page.getByLabel("Recent operator actions")).isVisible();
+                    }
+                    int height = (Integer)
+                            page.evaluate(
+                                    "Math.max(430, Math.round(document.querySelector('main').getBoundingClientRect().bottom) + 30)");
                     page.setViewportSize(appearance.width, name.equals("transactions") ? appearance.height : height);
                     SmallPng.write(page.screenshot(), target.resolve("console-" + name + appearance.suffix + ".png"));
                     page.setViewportSize(appearance.width, appearance.height);

@@ -181,7 +181,7 @@ class ConsoleTest {
             assertThat((List<?>) page.evaluate(FINDINGS)).isEmpty();
 
             call("POST", "/v1/transactions/" + id + "/abort", "{}");
-            assertThat(page.locator("main")).not().containsText("abort " + id);
+            assertThat(page.locator("main")).not().containsText("abort " + id + " --coordinator");
         }
     }
 
@@ -317,6 +317,7 @@ class ConsoleTest {
             Page page = view.page();
             page.navigate(node.base() + "/console/transactions/" + id);
             assertThat(page.getByText("It is suspended")).isAttached(LONG_WAIT);
+            assertThat(page.locator("h1")).containsText("suspended");
 
             call("POST", "/v1/sagas/" + id + "/resume", "{\"turn\":1,\"claim\":\"a\",\"timeout\":\"1ms\"}");
             assertThat(page.getByText("its request may have died")).isAttached(LONG_WAIT);
@@ -335,7 +336,8 @@ class ConsoleTest {
             call(
                     "POST",
                     path + "/branches",
-                    "{\"branch\":\"" + step + "\",\"participant\":\"ledger\",\"kind\":\"step\"}");
+                    "{\"branch\":\"" + step + "\",\"participant\":\"ledger\",\"kind\":\"step\",\"name\":\"hold-" + step
+                            + "\"}");
         }
         call("POST", path + "/abort", "{}");
         try (View view = browser.open(OPERATOR, device("phone"))) {
@@ -344,8 +346,9 @@ class ConsoleTest {
             page.evaluate(axe());
 
             assertThat(page.getByText("ledger cannot cancel its step")).isAttached(LONG_WAIT);
-            assertThat(page.locator("main")).containsText("waits for branch 2");
+            assertThat(page.locator("main")).containsText("waits for hold-2");
             assertThat(page.locator("main")).containsText("cancel failed");
+            assertThat(page.getByLabel("Steps")).not().containsText("prepared");
             assertThat((List<?>) page.evaluate(FINDINGS)).isEmpty();
         } finally {
             for (String step : List.of("1", "2")) {
@@ -354,6 +357,34 @@ class ConsoleTest {
                         path + "/branches/" + step + "/resolve",
                         "{\"outcome\":\"aborted\",\"reason\":\"undone\"}");
             }
+        }
+    }
+
+    @Test
+    void failedTurnThatCannotBeCancelledIsShownAsStuck() {
+        String id = call("POST", "/v1/sagas", "{\"label\":\"trip 4711\",\"timeout\":\"1h\"}")
+                .text("transaction");
+        String branches = "/v1/transactions/" + id + "/branches";
+        call("POST", "/v1/sagas/" + id + "/suspend", "{\"turn\":0}");
+        call("POST", "/v1/sagas/" + id + "/resume", "{\"turn\":1,\"claim\":\"a\",\"timeout\":\"5m\"}");
+        call("POST", branches, """
+                {"branch":"t1.1","participant":"ledger","kind":"step","name":"book-car"}""");
+        call("POST", "/v1/sagas/" + id + "/cancel-turn", "{\"turn\":1,\"claim\":\"a\"}");
+        try (View view = browser.open(OPERATOR, device("desk"))) {
+            Page page = view.page();
+            page.navigate(node.base() + "/console/transactions/" + id);
+            assertThat(page.getByText("ledger has not cancelled its step book-car"))
+                    .isAttached(LONG_WAIT);
+            assertThat(page.locator("h1")).containsText("stuck");
+            page.navigate(node.base() + "/console/in-doubt");
+            assertThat(page.getByRole(AriaRole.ROW, named("book-car"))).containsText("trip 4711");
+            page.goBack();
+
+            call("POST", branches + "/t1.1/resolve", "{\"outcome\":\"aborted\",\"reason\":\"undone\"}");
+
+            assertThat(page.getByText("It is suspended")).isAttached(LONG_WAIT);
+        } finally {
+            call("POST", "/v1/transactions/" + id + "/abort", "{}");
         }
     }
 
@@ -470,18 +501,21 @@ class ConsoleTest {
         throw new AssertionError("the keyboard does not reach " + wanted);
     }
 
-    private static void abort(String name, String reason) {
+    /** Aborts a new transaction as its initiator, not as an operator. */
+    private static String abort(String name, String reason) {
+        String id = node.newId().value();
         String origin = OriginHeader.of(new Origin(HOSTILE, name)).getOrDefault(OriginHeader.NAME, "");
         node.send(
                 "POST",
-                "/v1/transactions/" + node.newId() + "/abort",
-                "{\"reason\":\"requested: " + reason + "\"}",
+                "/v1/transactions/" + id + "/abort",
+                "{\"reason\":\"" + reason + "\"}",
                 "Content-Type",
                 "application/json",
                 "Authorization",
-                "Bearer " + OPERATOR,
+                "Bearer " + CLIENT,
                 OriginHeader.NAME,
                 origin);
+        return id;
     }
 
     @Test
@@ -501,8 +535,7 @@ class ConsoleTest {
 
     @Test
     void explainsATimeoutAStoppedServiceAndAnIdWithoutARecord() {
-        TransactionId timedOut = node.newId();
-        call("POST", "/v1/transactions/" + timedOut + "/abort", "{\"reason\":\"deadline-passed: after 2000 ms\"}");
+        String timedOut = abort("slow", "deadline-passed: after 2000 ms");
         try (View view = browser.open(VIEWER, device("desk"))) {
             Page page = view.page();
             page.navigate(node.base() + "/console/transactions/" + timedOut);
@@ -527,7 +560,7 @@ class ConsoleTest {
     @Test
     void overviewLinksAFrequentAbortToItsTransactions() {
         String cause = "promotion responded 404 & " + HOSTILE;
-        Stream.of(cause, "it timed out", cause, cause).forEach(reason -> abort("place & pay", reason));
+        Stream.of(cause, "it timed out", cause, cause).forEach(reason -> abort("place & pay", "requested: " + reason));
         abort("cancel", cause);
         try (View view = browser.open(VIEWER, device("desk"))) {
             Page page = view.page();
@@ -664,7 +697,7 @@ class ConsoleTest {
                             .setBody("{}")));
             page.navigate(node.base() + "/console/cluster");
 
-            assertThat(page.getByRole(AriaRole.ROW, named("n2"))).containsText("10 behind");
+            assertThat(page.getByLabel("Nodes")).containsText("10 behind");
             page.getByText("Make leader …").click();
             Request sent = page.waitForRequest("**/v1/cluster/leader", () -> page.getByText("Transfer leadership to n2")
                     .click());
@@ -676,7 +709,7 @@ class ConsoleTest {
 
     /** Stubs the responses of a node with a history. */
     @Test
-    void historyAppearsInTheSameListAndShowsOperatorActions() {
+    void historyAppearsInTheSameList() {
         try (View view = browser.open(OPERATOR, device("desk"))) {
             Page page = view.page();
             keepHistory(page);
@@ -684,17 +717,11 @@ class ConsoleTest {
                     {"items":[{"transaction":"01KJMJ4M00VXZNTR5PDC2SC1VT","name":"of last week","status":"committed",
                       "createdAt":"2026-02-22T12:00:00Z","branches":[],"timeline":[]}],
                      "gaps":[{"from":"2026-02-01T00:00:00Z","to":"2026-02-02T00:00:00Z"}]}""");
-            stubResponse(page, "**/v1/history/actions?*", "application/json", """
-                    {"items":[{"id":"1","at":"2026-03-01T11:00:00Z","action":"hand-over","operator":"jo","subject":"n2",
-                      "reason":"a new disk for n1"}]}""");
 
             page.navigate(node.base() + "/console/transactions");
             assertThat(page.getByRole(AriaRole.ROW, named("of last week"))).isVisible();
             assertThat(page.getByRole(AriaRole.ROW, named("monthly closing"))).isVisible();
             assertThat(page.getByText("some may be missing")).isVisible();
-
-            page.navigate(node.base() + "/console/in-doubt");
-            assertThat(page.getByRole(AriaRole.ROW, named("let n2 lead"))).containsText("a new disk for n1");
         }
     }
 

@@ -97,6 +97,28 @@ class MembersApiTest {
         }
     }
 
+    @Test
+    void stoppedStandbyIsDownAndDoesNotCountForTheMajority() throws IOException {
+        List<CoordinatorNode> members = CoordinatorNode.cluster(List.of("n1"), directory);
+        CoordinatorNode spare = CoordinatorNode.spare("n2", directory.resolve("n2"), members);
+        try (RunningNode n1 = RunningNode.start(members.getFirst())) {
+            try (RunningNode n2 = RunningNode.startUnready(spare)) {
+                n1.put("/v1/cluster/members/n2", body(spare.raftAddress(), n2.base(), "standby"));
+                n2.awaitReadiness(200);
+                // Longer than one round of queries, the first failure of which would mark it as down.
+                await().during(Duration.ofMillis(1_500)).until(() -> isUp(n1, "n2") && isUp(n2, "n1"));
+            }
+
+            await().until(() -> !isUp(n1, "n2"));
+            assertThat(n1.get("/v1/cluster").json().path("failureTolerance").asInt())
+                    .isZero();
+        }
+    }
+
+    private static boolean isUp(RunningNode observer, String node) {
+        return member(observer.get("/v1/cluster"), node).path("up").asBoolean();
+    }
+
     private static JsonNode member(Response view, String node) {
         for (JsonNode member : view.json().path("members")) {
             if (member.path("node").asString("").equals(node)) {
