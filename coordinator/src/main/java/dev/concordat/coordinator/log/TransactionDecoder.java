@@ -98,7 +98,8 @@ final class TransactionDecoder {
                 decode(from.getKind()),
                 from.getCalls(),
                 from.hasInitiator() ? ValueCodec.intern(from.getInitiator()) : null,
-                from.hasOperatorAbort() ? ActionCodec.decode(from.getOperatorAbort()) : null);
+                from.hasOperatorAbort() ? ActionCodec.decode(from.getOperatorAbort()) : null,
+                from.hasAbortDetail() ? from.getAbortDetail() : null);
     }
 
     private static Active active(TransactionRecord.Active from, Header header, Branches branches, Timeline timeline) {

@@ -86,6 +86,7 @@ final class TransactionEncoder {
         Optional.ofNullable(outline.name()).ifPresent(builder::setName);
         Optional.ofNullable(outline.initiator()).ifPresent(builder::setInitiator);
         Optional.ofNullable(outline.operatorAbort()).map(ActionCodec::encode).ifPresent(builder::setOperatorAbort);
+        Optional.ofNullable(outline.abortDetail()).ifPresent(builder::setAbortDetail);
         Optional.ofNullable(outline.owner()).ifPresent(builder::setOwner);
         Optional.ofNullable(outline.reason()).map(ValueCodec::encode).ifPresent(builder::setReason);
         outline.branches().all().forEach(branch -> builder.addBranches(encode(branch)));

@@ -3,14 +3,13 @@ package dev.concordat.coordinator.rest;
 import dev.concordat.coordinator.transaction.Branch;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.OperatorAbort;
-import dev.concordat.coordinator.transaction.TransactionEvent;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.internal.AbortPrefix;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Derives the cause of an abort from its decision and its branches. */
 final class AbortCauses {
@@ -83,12 +82,8 @@ final class AbortCauses {
         return AbortPrefix.of(reason).strip(detailOf(aborted, reason));
     }
 
-    /** Returns the detail of the decision, which starts with the reason. A summary has only that. */
+    /** Returns the detail of the decision, which starts with the reason. A summary has only that, unless it is a saga's. */
     static String detailOf(GlobalTransaction aborted, AbortReason reason) {
-        return aborted.timeline().events().stream()
-                .filter(event -> event.kind() == TransactionEvent.Kind.ABORT_DECIDED)
-                .flatMap(event -> Stream.ofNullable(event.detail()))
-                .findFirst()
-                .orElse(reason.wireName());
+        return Objects.requireNonNullElse(aborted.timeline().abortDetail(), reason.wireName());
     }
 }

@@ -22,6 +22,9 @@ public record ClusterNodes(int level, TreePMap<String, ClusterNode> nodes) {
     /** The level from which every node can read summaries in a snapshot. */
     static final int SUMMARIES_LEVEL = 3;
 
+    /** The level from which the summary of a saga keeps the detail of its abort. */
+    static final int ABORT_DETAILS_LEVEL = 12;
+
     /**
      * The level from which tokens follow log time, an abort is retained while it holds locks, a holder passes waiters by
      * {@link LockBlockers} alone, and a transaction without an owner belongs to its decider.

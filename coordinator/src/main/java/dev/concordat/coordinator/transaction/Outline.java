@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param calls as in {@link Header}
  * @param initiator as in {@link Header}
  * @param operatorAbort as in {@link Header}
+ * @param abortDetail the detail of a saga's abort, which a late resume reports; null for other transactions, and below level 12
  */
 public record Outline(
         @Nullable String name,
@@ -24,7 +25,8 @@ public record Outline(
         TransactionKind kind,
         int calls,
         @Nullable String initiator,
-        @Nullable OperatorAbort operatorAbort) {
+        @Nullable OperatorAbort operatorAbort,
+        @Nullable String abortDetail) {
 
     public Outline(
             @Nullable String name,
@@ -34,7 +36,7 @@ public record Outline(
             TransactionKind kind,
             int calls,
             @Nullable String initiator) {
-        this(name, owner, reason, branches, kind, calls, initiator, null);
+        this(name, owner, reason, branches, kind, calls, initiator, null, null);
     }
 
     public Outline {
@@ -43,7 +45,7 @@ public record Outline(
         }
     }
 
-    static Outline of(Finished finished) {
+    static Outline of(Finished finished, boolean keepsAbortDetail) {
         AbortReason reason =
                 switch (finished) {
                     case Committed committed -> null;
@@ -57,11 +59,12 @@ public record Outline(
                 finished.header().kind(),
                 finished.header().calls(),
                 finished.header().initiator(),
-                finished.header().operatorAbort());
+                finished.header().operatorAbort(),
+                keepsAbortDetail && finished.isSaga() ? finished.timeline().abortDetail() : null);
     }
 
     Outline withoutName() {
-        return new Outline(null, owner, reason, branches, kind, calls, initiator, operatorAbort);
+        return new Outline(null, owner, reason, branches, kind, calls, initiator, operatorAbort, abortDetail);
     }
 
     public Status status() {

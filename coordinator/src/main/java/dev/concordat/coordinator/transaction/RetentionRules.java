@@ -120,7 +120,9 @@ final class RetentionRules {
             }
             due.add(next.id());
         }
-        return new Transition(state.withTable(state.table().summarized(due)), applied.reply(), applied.effects());
+        TransactionTable summarized =
+                state.table().summarized(due, state.nodes().level() >= ClusterNodes.ABORT_DETAILS_LEVEL);
+        return new Transition(state.withTable(summarized), applied.reply(), applied.effects());
     }
 
     /** Equivalent to {@link Duration#dividedBy} without its decimal arithmetic, because this runs for every command. */

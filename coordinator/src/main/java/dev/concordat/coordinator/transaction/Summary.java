@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.transaction;
 
 import dev.concordat.protocol.TransactionId;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,12 +15,12 @@ record Summary(PackedId packed, long decidedAt, long completedAt, Outline outlin
         this(packed, decidedAt, completedAt, outline, Label.NONE);
     }
 
-    static Summary of(Finished finished) {
+    static Summary of(Finished finished, boolean keepsAbortDetail) {
         return new Summary(
                 PackedId.of(finished.id()),
                 finished.decidedAt().millis(),
                 finished.completedAt().millis(),
-                Outline.of(finished),
+                Outline.of(finished, keepsAbortDetail),
                 Label.digestOf(finished.header().label()));
     }
 
@@ -53,7 +54,11 @@ record Summary(PackedId packed, long decidedAt, long completedAt, Outline outlin
                         decided,
                         completed,
                         outline.branches(),
-                        Timeline.summary(decided, outline.reason(), completed));
+                        Timeline.summary(
+                                decided,
+                                Objects.requireNonNullElse(
+                                        outline.abortDetail(), outline.reason().wireName()),
+                                completed));
     }
 
     Summary with(Outline changed) {

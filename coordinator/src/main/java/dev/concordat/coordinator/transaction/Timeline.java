@@ -1,8 +1,8 @@
 package dev.concordat.coordinator.transaction;
 
-import dev.concordat.protocol.AbortReason;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,11 +24,11 @@ public record Timeline(List<TransactionEvent> events, boolean isSummary) {
         this(events, false);
     }
 
-    /** Creates the reduced timeline of a summarized transaction. */
-    static Timeline summary(LogTime decidedAt, @Nullable AbortReason reason, LogTime completedAt) {
-        TransactionEvent decided = reason == null
+    /** Creates the reduced timeline of a summarized transaction; {@code abortDetail} is null for a commit. */
+    static Timeline summary(LogTime decidedAt, @Nullable String abortDetail, LogTime completedAt) {
+        TransactionEvent decided = abortDetail == null
                 ? new TransactionEvent(decidedAt, TransactionEvent.Kind.COMMIT_DECIDED, null)
-                : new TransactionEvent(decidedAt, TransactionEvent.Kind.ABORT_DECIDED, reason.wireName());
+                : new TransactionEvent(decidedAt, TransactionEvent.Kind.ABORT_DECIDED, abortDetail);
         return new Timeline(
                 List.of(decided, new TransactionEvent(completedAt, TransactionEvent.Kind.COMPLETED, null)), true);
     }
@@ -40,6 +40,15 @@ public record Timeline(List<TransactionEvent> events, boolean isSummary) {
                 : new Timeline(events.stream()
                         .filter(event -> event.detail() == null || !details.contains(event.detail()))
                         .toList());
+    }
+
+    /** Returns the detail of the decision to abort, which starts with its reason; null without one. */
+    public @Nullable String abortDetail() {
+        return events.stream()
+                .filter(event -> event.kind() == TransactionEvent.Kind.ABORT_DECIDED)
+                .flatMap(event -> Stream.ofNullable(event.detail()))
+                .findFirst()
+                .orElse(null);
     }
 
     Timeline plus(LogTime at, TransactionEvent.Kind kind, @Nullable String detail) {

@@ -228,14 +228,14 @@ public record TransactionTable(
     }
 
     /** Replaces these finished transactions with their summaries. */
-    TransactionTable summarized(List<TransactionId> ids) {
+    TransactionTable summarized(List<TransactionId> ids, boolean keepsAbortDetails) {
         TransactionTable remaining = this;
         List<Summary> added = new ArrayList<>(ids.size());
         for (TransactionId id : ids) {
             if (!(byId.get(id) instanceof Finished finished)) {
                 throw new IllegalStateException("I17: only what has ended is summarized");
             }
-            added.add(Summary.of(finished));
+            added.add(Summary.of(finished, keepsAbortDetails));
             remaining = remaining.without(id);
         }
         added.sort(null);

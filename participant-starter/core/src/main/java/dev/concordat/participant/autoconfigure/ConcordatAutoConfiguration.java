@@ -148,8 +148,8 @@ class ConcordatAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    SagaOperations concordatSagaOperations(Clusters clusters) {
-        return new CoordinatedSagaOperations(clusters);
+    SagaOperations concordatSagaOperations(Clusters clusters, Identity identity) {
+        return new CoordinatedSagaOperations(clusters, identity.participant());
     }
 
     @Bean

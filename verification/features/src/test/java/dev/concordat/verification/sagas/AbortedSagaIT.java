@@ -12,11 +12,13 @@ import dev.concordat.participant.SagaNotSuspendedException;
 import dev.concordat.participant.SagaOperations;
 import dev.concordat.participant.SagaStatus;
 import dev.concordat.participant.SagaStatus.State;
+import dev.concordat.participant.TurnFailure;
 import dev.concordat.participant.branch.CancelReason;
 import dev.concordat.participant.branch.CancelReason.Kind;
 import dev.concordat.participant.tcc.TccBranch;
 import dev.concordat.participant.tcc.TccContext;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.verification.probe.UnseenClient;
 import dev.concordat.verification.site.Applications;
 import dev.concordat.verification.site.SharedServers;
 import java.time.Duration;
@@ -34,8 +36,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.http.MediaType;
 import org.springframework.resilience.annotation.EnableResilientMethods;
 import org.springframework.resilience.annotation.Retryable;
+import org.springframework.web.client.RestClient;
 
 /** Looks up and aborts sagas at a real coordinator, and checks the reasons that their cancel handlers get. */
 @Tag("long")
@@ -126,6 +130,33 @@ class AbortedSagaIT {
     }
 
     @Test
+    void operatorsAbortIsToldFromARejection() {
+        TransactionId byOperator = suspend(SAGA);
+        RestClient coordinator = UnseenClient.builder()
+                .baseUrl(SharedServers.shared().coordinator())
+                .build();
+
+        coordinator
+                .post()
+                .uri("/v1/transactions/" + byOperator + "/abort")
+                .contentType(MediaType.APPLICATION_JSON)
+                .body(Map.of("reason", "ticket 17"))
+                .retrieve()
+                .toBodilessEntity();
+
+        CancelReason expected = new CancelReason(Kind.OPERATOR, "ticket 17");
+        assertThat(awaitFinished(byOperator).reason()).isEqualTo(expected);
+        assertThat(REASONS.get(trip)).isEqualTo(expected);
+        TransactionId rejected = sagas.abort(suspend(SAGA), "no").id();
+        assertThat(coordinator
+                        .get()
+                        .uri("/v1/transactions/" + rejected)
+                        .retrieve()
+                        .body(String.class))
+                .doesNotContain("abortedBy");
+    }
+
+    @Test
     void exceptionCancelsAsFailed() {
         TransactionId id = suspend(SAGA);
 
@@ -137,6 +168,27 @@ class AbortedSagaIT {
         awaitFinished(id);
         assertThat(REASONS.get(trip))
                 .isEqualTo(new CancelReason(Kind.FAILED, "the method threw java.lang.IllegalStateException"));
+    }
+
+    @Test
+    void stepOfAFailedTurnIsCancelledAsSuch() {
+        TransactionId id = suspend(SAGA);
+        GlobalTransactionOptions turn =
+                GlobalTransactionOptions.DEFAULTS.withResume(id).withOnFailure(TurnFailure.SUSPEND);
+
+        assertThatThrownBy(() -> global.execute(turn, saga -> {
+                    steps.hold(trip + " hotel");
+                    throw new IllegalStateException("planned");
+                }))
+                .hasMessage("planned");
+
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> sagas.find(id).orElseThrow().state() == State.SUSPENDED);
+        assertThat(REASONS)
+                .containsEntry(trip + " hotel", new CancelReason(Kind.TURN_FAILED, null))
+                .doesNotContainKey(trip);
+        sagas.abort(id, "done");
+        awaitFinished(id);
     }
 
     @Test

@@ -6,9 +6,11 @@ import dev.concordat.participant.SagaStatus;
 import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.participant.branch.CancelReason;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
+import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.SagaView;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.AbortPrefix;
+import dev.concordat.protocol.internal.Origin;
 import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +22,10 @@ public final class CoordinatedSagaOperations implements SagaOperations {
     private static final String NOT_ABORTED = "the saga was not aborted: ";
 
     private final Clusters clusters;
+    private final ParticipantName participant;
 
-    public CoordinatedSagaOperations(Clusters clusters) {
+    public CoordinatedSagaOperations(Clusters clusters, ParticipantName participant) {
+        this.participant = participant;
         this.clusters = clusters;
     }
 
@@ -55,7 +59,8 @@ public final class CoordinatedSagaOperations implements SagaOperations {
         String text = AbortPrefix.REJECTED.format(limited(reason));
         FoundSaga saga = FoundSaga.search(clusters, id, NOT_ABORTED)
                 .orElseThrow(() -> notAborted(id, SagaNotSuspendedException.State.NOT_FOUND, FoundSaga.NOT_FOUND));
-        SagaClient.Reply reply = new SagaClient(saga.cluster()).abort(id, text);
+        SagaClient.Reply reply =
+                new SagaClient(saga.cluster()).abort(id, text, Origin.of(participant.value(), "SagaOperations.abort"));
         if (reply.isOk()) {
             return statusOfDecided(id, new FoundSaga(saga.cluster(), reply.body()));
         }

@@ -62,6 +62,6 @@ record FoundSaga(Cluster cluster, JsonValue view) {
                 .map(event -> event.path("detail").asString(""))
                 .findFirst()
                 .orElse(view.path("reason").asString(""));
-        return Optional.of(CancelReasons.of(CancelCause.ofAbort(detail, false)));
+        return Optional.of(CancelReasons.of(CancelCause.ofAbort(detail, view.hasNonNull("abortedBy"))));
     }
 }

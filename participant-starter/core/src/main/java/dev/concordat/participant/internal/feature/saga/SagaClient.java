@@ -131,8 +131,14 @@ public final class SagaClient {
         return send("POST", PATH + saga + "/commit", json.write(new CommitRequest(null, null, null, "decision")));
     }
 
-    Reply abort(TransactionId saga, String reason) {
-        return send("POST", PATH + saga + "/abort", json.write(new AbortRequest(reason, null)));
+    /** The origin tells the abort from an operator's, also if both have the same token. */
+    Reply abort(TransactionId saga, String reason, @Nullable Origin origin) {
+        return reply(transport.send(
+                "POST",
+                PATH + saga + "/abort",
+                json.write(new AbortRequest(reason, null)),
+                OriginHeader.of(origin),
+                BUDGET));
     }
 
     private Reply send(String method, String path, @Nullable String body) {
