@@ -1,8 +1,12 @@
 package dev.concordat.participant.internal.feature.idempotency;
 
 import dev.concordat.protocol.internal.Sha256;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -149,6 +153,12 @@ final class Fingerprint {
             bytes.putInt(part.length()).asCharBuffer().put(part);
             digest.update(bytes.rewind());
         });
+        return HexFormat.of().formatHex(digest.digest());
+    }
+
+    static String hash(InputStream bytes) throws IOException {
+        MessageDigest digest = Sha256.newDigest();
+        bytes.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
         return HexFormat.of().formatHex(digest.digest());
     }
 

@@ -72,9 +72,10 @@ final class Payloads {
             new Rule(
                     "org.springframework.web.multipart.MultipartFile",
                     false,
-                    getters("getOriginalFilename", "getBytes")),
+                    (type, value) ->
+                            Arrays.asList(type.getMethod("getOriginalFilename").invoke(value), content(type, value))),
             new Rule("org.springframework.http.HttpEntity", true, getter("getBody")),
-            new Rule("org.springframework.web.multipart.MultipartFile", true, getter("getBytes")),
+            new Rule("org.springframework.web.multipart.MultipartFile", true, Payloads::content),
             new Rule("org.slf4j.Logger", false, (type, value) -> null),
             new Rule("org.apache.commons.logging.Log", false, (type, value) -> null),
             new Rule("org.apache.logging.log4j.Logger", false, (type, value) -> null),
@@ -179,6 +180,18 @@ final class Payloads {
                 url.getPath(),
                 url.getQuery(),
                 type.getMethod("getBody").invoke(request));
+    }
+
+    /** Returns what stands for the bytes of an uploaded file, which may be larger than the heap. */
+    private static @Nullable Object content(Class<?> type, Object file)
+            throws ReflectiveOperationException, IOException {
+        if ((Long) type.getMethod("getSize").invoke(file) <= BLOCK_BYTES) {
+            return type.getMethod("getBytes").invoke(file);
+        }
+        try (InputStream content =
+                (InputStream) type.getMethod("getInputStream").invoke(file)) {
+            return new SimpleValues.HashedBytes(Fingerprint.hash(content));
+        }
     }
 
     private static Object part(Class<?> type, Object part) throws ReflectiveOperationException, IOException {

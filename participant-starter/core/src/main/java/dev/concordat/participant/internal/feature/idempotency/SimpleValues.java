@@ -34,12 +34,18 @@ final class SimpleValues {
     /** The description of null, and of a value that cannot be compared. */
     static final String ABSENT = "";
 
+    /** Has the same description as the array of those bytes. */
+    record HashedBytes(String hash) {}
+
     private SimpleValues() {}
 
     /** Returns null if the value consists of elements or fields. */
     static @Nullable String describe(Object value, boolean firstFormat, Consumer<Class<?>> uncompared) {
         if (value instanceof byte[] bytes) {
             return Fingerprint.hash(ByteBuffer.wrap(bytes));
+        }
+        if (value instanceof HashedBytes bytes) {
+            return bytes.hash();
         }
         if (ObjectState.isContainer(value)) {
             return null;

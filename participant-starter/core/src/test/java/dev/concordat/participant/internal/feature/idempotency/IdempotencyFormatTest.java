@@ -29,6 +29,7 @@ import org.springframework.core.ResolvableType;
 import org.springframework.core.io.support.PropertiesLoaderUtils;
 import org.springframework.http.ResponseEntity;
 import org.springframework.messaging.support.GenericMessage;
+import org.springframework.mock.web.MockMultipartFile;
 
 /** The hashes and results here are golden values: rows that a release has stored must still match. */
 class IdempotencyFormatTest {
@@ -73,6 +74,24 @@ class IdempotencyFormatTest {
             assertThat(fingerprint.column()).isEqualTo(golden.getProperty("first." + name));
             assertThat(fingerprint.afterCall()).startsWith(golden.getProperty("second." + name));
         });
+    }
+
+    @Test
+    void largeUploadIsStreamedAndHasTheHashesOfItsBytes() {
+        byte[] content = new byte[2 << 20];
+        content[content.length - 1] = 1;
+        MockMultipartFile upload = new MockMultipartFile("file", "scan.pdf", null, content) {
+            @Override
+            public byte[] getBytes() {
+                throw new OutOfMemoryError();
+            }
+        };
+
+        Fingerprint fingerprint = new Fingerprint(Arrays.asList(upload), ENTITIES);
+
+        assertThat(fingerprint.column()).isEqualTo(new Fingerprint(List.of(content), ENTITIES).column());
+        assertThat(fingerprint.afterCall())
+                .isEqualTo(new Fingerprint(List.of(List.of("scan.pdf", content)), ENTITIES).afterCall());
     }
 
     @Test
