@@ -2,8 +2,9 @@ package dev.concordat.participant.internal.transaction.context;
 
 import dev.concordat.participant.branch.BranchKey;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -28,7 +29,7 @@ public final class DeferredCallbacks {
     private final Map<BranchKey, Waiting> waiting = new HashMap<>();
     private long lastSweep;
 
-    private record Waiting(List<DeferredCallback> callbacks, long expiresAt) {}
+    private record Waiting(Map<TransactionSynchronization, DeferredCallback> callbacks, long expiresAt) {}
 
     /** Creates an instance whose callbacks get no thread locals. */
     public DeferredCallbacks(CallbackThreads threads, Duration retention, LongSupplier nanos) {
@@ -67,12 +68,12 @@ public final class DeferredCallbacks {
         RegisteredThreadLocals.Snapshot snapshot = threadLocals.capture();
         PendingCallbacks pending =
                 BranchScope.current().map(BranchScope::pendingCallbacks).orElseGet(PendingCallbacks::new);
-        deferred.forEach(pending::add);
-        put(
-                key,
-                deferred.stream()
-                        .map(callback -> new DeferredCallback(key.transaction(), callback, snapshot, pending))
-                        .toList());
+        Map<TransactionSynchronization, DeferredCallback> callbacks = new LinkedHashMap<>();
+        for (TransactionSynchronization callback : deferred) {
+            pending.add(callback);
+            callbacks.put(callback, new DeferredCallback(key.transaction(), callback, snapshot, pending));
+        }
+        put(key, callbacks);
         // After a local rollback, there is no outcome to wait for.
         DeferredSynchronization.replace(
                 deferred,
@@ -85,7 +86,7 @@ public final class DeferredCallbacks {
                 }));
     }
 
-    private synchronized void put(BranchKey key, List<DeferredCallback> callbacks) {
+    private synchronized void put(BranchKey key, Map<TransactionSynchronization, DeferredCallback> callbacks) {
         dropExpired();
         Duration timeLeft = BranchScope.current().map(BranchScope::timeLeft).orElse(Duration.ZERO);
         waiting.put(
@@ -111,16 +112,14 @@ public final class DeferredCallbacks {
 
     /** Removes a deferred callback; returns false if it is no longer waiting. */
     private synchronized boolean release(BranchKey key, TransactionSynchronization callback) {
-        Waiting found = waiting.remove(key);
-        if (found == null) {
+        Waiting found = waiting.get(key);
+        if (found == null || found.callbacks().remove(callback) == null) {
             return false;
         }
-        List<DeferredCallback> remaining = new ArrayList<>(found.callbacks());
-        boolean removed = remaining.removeIf(deferred -> deferred.delegate().equals(callback));
-        if (!remaining.isEmpty()) {
-            waiting.put(key, new Waiting(remaining, found.expiresAt()));
+        if (found.callbacks().isEmpty()) {
+            waiting.remove(key);
         }
-        return removed;
+        return true;
     }
 
     /** Returns the number of branches whose callbacks are waiting. */
@@ -146,12 +145,12 @@ public final class DeferredCallbacks {
         synchronized (this) {
             found = waiting.remove(key);
         }
-        if (found != null && !threads.trySubmit(() -> run(found.callbacks(), committed))) {
+        if (found != null && !threads.trySubmit(() -> run(found.callbacks().values(), committed))) {
             LOG.warn("Dropped after-completion callbacks, because this instance has stopped, branch={}", key);
         }
     }
 
-    private static void run(List<DeferredCallback> callbacks, boolean committed) {
+    private static void run(Collection<DeferredCallback> callbacks, boolean committed) {
         if (committed) {
             callbacks.forEach(DeferredCallback::afterCommit);
         }
