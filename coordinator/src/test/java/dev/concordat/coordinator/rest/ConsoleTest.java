@@ -378,7 +378,7 @@ class ConsoleTest {
             assertThat(page.locator("h1")).containsText("stuck");
             page.navigate(node.base() + "/console/in-doubt");
             assertThat(page.getByRole(AriaRole.ROW, named("book-car"))).containsText("trip 4711");
-            page.goBack();
+            page.navigate(node.base() + "/console/transactions/" + id);
 
             call("POST", branches + "/t1.1/resolve", "{\"outcome\":\"aborted\",\"reason\":\"undone\"}");
 
