@@ -95,7 +95,7 @@ final class BackupCommand implements ShellCommand {
         return "Saved and checked: " + document.file() + ", " + (document.bytes() + KILOBYTE - 1) / KILOBYTE + " KB.\n"
                 + Paragraph.of(
                         "It contains every decision made before now, and is for recovery from the loss of all"
-                                + " nodes; see docs/operations.md, Backup and restore.",
+                                + " nodes; see docs/operating/cluster.md, Backup and restore.",
                         "");
     }
 }

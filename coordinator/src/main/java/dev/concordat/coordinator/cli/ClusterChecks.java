@@ -47,7 +47,7 @@ final class ClusterChecks {
                             + node.silence() + ".",
                     NextStep.of(
                             "Start it with the same concordat.data-dir; if its disk is gone, replace it by a new node"
-                                    + " (docs/operations.md, Replace a node).")));
+                                    + " (docs/operating/cluster.md, Replace a node).")));
         }
         List<ClusterFinding> findings = new ArrayList<>();
         if (!node.isReady() && node.condition() != null) {
@@ -230,7 +230,7 @@ final class ClusterChecks {
                                 + (behind.isEmpty()
                                         ? "."
                                         : ", and a higher level is blocked by " + String.join(", ", behind) + "."),
-                        NextStep.of("Finish the upgrade: docs/operations.md, Upgrade.")))
+                        NextStep.of("Finish the upgrade: docs/operating/upgrading.md, The rolling upgrade.")))
                 : List.of();
     }
 

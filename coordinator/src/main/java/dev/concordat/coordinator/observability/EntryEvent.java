@@ -7,7 +7,7 @@ import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 
-/** A Java Flight Recorder event for one log entry; see monitoring.md. */
+/** A Java Flight Recorder event for one log entry. */
 @Name("dev.concordat.Entry")
 @Label("Entry")
 @Category("Concordat")

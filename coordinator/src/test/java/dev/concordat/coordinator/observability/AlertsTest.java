@@ -21,10 +21,9 @@ class AlertsTest {
     @Test
     void everyAlertLeadsToASectionOfTheRunbook() throws IOException {
         List<String> anchors = Files.readAllLines(Path.of("..", "docs", "operating", "runbook.md")).stream()
-                .filter(line -> line.startsWith("## "))
-                .map(line -> line.substring(3).toLowerCase(Locale.ROOT).replace(' ', '-'))
-                // A failover shows in the alerts about unfinished transactions.
-                .filter(anchor -> !anchor.equals("a-database-has-failed-over"))
+                .dropWhile(line -> !line.equals("## Alerts"))
+                .filter(line -> line.startsWith("### "))
+                .map(line -> line.substring(4).toLowerCase(Locale.ROOT).replace(' ', '-'))
                 .toList();
 
         assertThat(Monitoring.alerts()).hasSizeGreaterThan(5).allSatisfy(alert -> assertThat(

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reaches each of the coordinator's limits in limitations.md, with commits running alongside. */
+/** Reaches each of the coordinator's limits in limitations.md and architecture.md, with commits running alongside. */
 @Tag("exhaustive")
 class LimitsIT {
 

@@ -18,13 +18,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the code blocks of {@code docs/security.md} and {@code docs/operating/tls.md} verbatim, and checks their results. */
+/** Runs the code blocks of {@code docs/operating/security.md} verbatim, and checks their results. */
 @SequentialApplicationTests
 @Tag("long")
 class SecurityPageTest {
 
-    private static final Path PAGE = Path.of("..", "docs", "security.md");
-    private static final Path TLS_PAGE = Path.of("..", "docs", "operating", "tls.md");
+    private static final Path PAGE = Path.of("..", "docs", "operating", "security.md");
     private static final Pattern BLOCK = Pattern.compile("```\\n(.*?)```", Pattern.DOTALL);
     private static final Pattern STATUS = Pattern.compile("# (\\d{3})\\b");
     private static final String JAR = "java -jar coordinator/target/concordat-coordinator.jar ";
@@ -62,7 +61,7 @@ class SecurityPageTest {
     @Test
     void nodesWithTheCertificatesOfTheMembersFindEachOther() throws Exception {
         assumeTrue(Stream.of("bash", "openssl").allMatch(SecurityPageTest::isInstalled), "needs openssl");
-        String page = Files.readString(TLS_PAGE);
+        String page = Files.readString(PAGE);
         bash(block(page, "mkdir certificates; cd certificates"));
         Path file = Files.writeString(
                 directory.resolve("members.yaml"),

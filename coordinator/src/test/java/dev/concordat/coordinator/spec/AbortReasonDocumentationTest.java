@@ -20,7 +20,7 @@ class AbortReasonDocumentationTest {
 
     @Test
     void contractListsEveryReasonOfTheCoordinator() throws IOException {
-        assertThat(Files.readString(ROOT.resolve("docs/reference/contract-api.md")))
+        assertThat(Files.readString(ROOT.resolve("docs/reference/contract.md")))
                 .contains(Stream.of(AbortReason.values())
                         .map(reason -> "`" + reason.wireName() + "`")
                         .toList());

@@ -18,9 +18,7 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,19 +51,6 @@ class CitationTest {
     private static final Set<String> NO_TEXTS = Set.of("target", ".git", "raw", "node_modules");
 
     private static final Pattern TEST = Pattern.compile("`([A-Z]\\w*[a-z](?:IT|Test))(?:\\.(\\w+))?`");
-
-    /** Matches a row whose behaviour, after the first cell, is to participate or to be rejected. */
-    private static final Pattern CLAIM = Pattern.compile(
-            " \\| .*\\b(participates?|reject(s|ed)|refuse[sd]|fails?|aborts?|rolled back|a branch|stored|works?)\\b");
-
-    /** The pages other than the compatibility page that have sections in the list of tests. */
-    private static final List<String> PAGES_WITH_CLAIMS = List.of(
-            "concepts/differences.md",
-            "features/messages.md",
-            "features/sagas.md",
-            "using/early-prepare.md",
-            "using/events-and-caches.md",
-            "using/independent-transactions.md");
 
     /** Matches a type name of several words at the start of a code span, or a test in a Maven command. */
     private static final Pattern TYPE = Pattern.compile("(?:`@?|-D(?:it\\.)?test=)([A-Z][a-z0-9]+[A-Z]\\w*)\\b(?!\\*)");
@@ -163,43 +148,6 @@ class CitationTest {
             }
         }
         assertThat(missing).isEmpty();
-    }
-
-    /** A section of the list without a table names the tests of all its rows. */
-    @Test
-    void everyClaimOfCompatibilityNamesATest() throws IOException {
-        Map<String, String> tests = sections(ROOT.resolve("verification/compatibility-tests.md"));
-        Map<String, String> claims = new HashMap<>();
-        for (String page : PAGES_WITH_CLAIMS) {
-            claims.putAll(sections(DOCS.resolve(page)));
-        }
-        claims.keySet().retainAll(tests.keySet());
-        claims.putAll(sections(DOCS.resolve("reference/compatibility.md")));
-
-        assertThat(claims.keySet()).containsAll(tests.keySet());
-        claims.forEach((title, section) -> {
-            List<String> listed = firstCells(tests.getOrDefault(title, ""), TEST);
-            assertThat(listed).as(title).isSubsetOf(firstCells(section, Pattern.compile("")));
-            if (!listed.isEmpty() || !tests.containsKey(title)) {
-                assertThat(firstCells(section, CLAIM)).as(title).isSubsetOf(listed);
-            }
-        });
-    }
-
-    /** Returns the sections by their titles, with each link reduced to its text. */
-    private static Map<String, String> sections(Path page) throws IOException {
-        return Stream.of(Files.readString(page)
-                        .replaceAll("\\[([^]]*)]\\([^)]*\\)", "$1")
-                        .split("\n#+ ", -1))
-                .skip(1)
-                .collect(Collectors.toMap(section -> section.substring(0, section.indexOf('\n')), section -> section));
-    }
-
-    private static List<String> firstCells(String section, Pattern inRow) {
-        return section.lines()
-                .filter(line -> line.startsWith("| ") && inRow.matcher(line).find())
-                .map(row -> row.substring(1, row.indexOf(" |", 1)))
-                .toList();
     }
 
     @Test

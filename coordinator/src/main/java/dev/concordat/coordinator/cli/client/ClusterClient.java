@@ -57,7 +57,7 @@ public final class ClusterClient {
     /** Names the JVM's trust store and key store settings, which are the command's only source of certificates. */
     private static final String TLS_STORES_HINT =
             "this command (-Djavax.net.ssl.trustStore and -Djavax.net.ssl.keyStore before"
-                    + " -jar, see docs/security.md)";
+                    + " -jar, see docs/operating/security.md)";
 
     private final List<URI> urls;
     private final @Nullable String token;
@@ -219,7 +219,8 @@ public final class ClusterClient {
         throw new ClientFailure(
                 "No coordinator answers (" + problem.replaceAll("[.\\s]+$", "") + ")",
                 "Start one, fix the network connection, or name others with --coordinator; while a"
-                        + " majority is down, no query is possible, see docs/operations.md, A coordinator is gone");
+                        + " majority is down, no query is possible, see"
+                        + " docs/operating/cluster.md, A coordinator is gone");
     }
 
     private HttpRequest.Builder request(URI url, String path, boolean withToken) {

@@ -78,7 +78,7 @@ public record Secrets(
         return new Secrets(token, password(environment, PASSWORD), password(environment, MYSQL_PASSWORD));
     }
 
-    /** Warns if the token is sent unencrypted. Nodes may use plain HTTP (ADR 7), so this is not an error. */
+    /** Warns if the token is sent unencrypted. Nodes may use plain HTTP (ADR 26), so this is not an error. */
     public void warnIfUnencrypted(List<URI> urls, PrintStream err) {
         if (token != null) {
             CoordinatorUrls.unencrypted(urls).forEach(url -> err.println("the token goes to " + url + " unencrypted"));

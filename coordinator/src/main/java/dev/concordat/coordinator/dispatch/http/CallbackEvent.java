@@ -8,7 +8,7 @@ import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 import org.jspecify.annotations.Nullable;
 
-/** A Java Flight Recorder event for one call to a participant; see monitoring.md. */
+/** A Java Flight Recorder event for one call to a participant. */
 @Name("dev.concordat.Callback")
 @Label("Callback")
 @Category("Concordat")

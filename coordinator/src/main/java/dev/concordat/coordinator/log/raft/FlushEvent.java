@@ -7,7 +7,7 @@ import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 
-/** A Java Flight Recorder event for the start of a log flush; see monitoring.md. Ratis does not report its end. */
+/** A Java Flight Recorder event for the start of a log flush. Ratis does not report its end. */
 @Name("dev.concordat.Flush")
 @Label("Flush")
 @Category("Concordat")

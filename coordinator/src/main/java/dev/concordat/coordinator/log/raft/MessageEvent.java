@@ -8,7 +8,7 @@ import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 import org.jspecify.annotations.Nullable;
 
-/** A Java Flight Recorder event for a message from the leader to a follower; see monitoring.md. */
+/** A Java Flight Recorder event for a message from the leader to a follower. */
 @Name("dev.concordat.Message")
 @Label("Message")
 @Category("Concordat")

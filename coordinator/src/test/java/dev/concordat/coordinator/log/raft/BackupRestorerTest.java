@@ -83,7 +83,7 @@ class BackupRestorerTest {
         restoration().requireFinished();
     }
 
-    /** Follows backup.md: one node is restored, and the others are added to it. */
+    /** Follows cluster.md: one node is restored, and the others are added to it. */
     @Test
     void restoredNodeAcceptsASecondMember() throws IOException {
         restoration().run(backup, cluster.id, 2, LOST_UNTIL);

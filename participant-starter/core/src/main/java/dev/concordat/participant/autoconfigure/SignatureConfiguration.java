@@ -51,7 +51,7 @@ class SignatureConfiguration {
                     GENERATE
                             + " If services without a secret are running, or a proxy removes the Concordat headers from"
                             + " outside requests, set concordat.propagation.accept-unsigned=true; see"
-                            + " docs/operating/service-security.md."));
+                            + " docs/operating/security.md."));
         }
         if (!properties.secrets().isEmpty() && properties.acceptUnsigned()) {
             LOG.warn("Unsigned calls are still accepted. Remove concordat.propagation.accept-unsigned once the metric"
@@ -99,7 +99,8 @@ class SignatureConfiguration {
         if (!local && !signatures.isEnabled()) {
             LOG.warn(
                     "Any client of this service can put its request into a transaction, which undoes its writes and keeps rows"
-                            + " locked. Set concordat.propagation.secrets, or remove the Concordat headers at the edge; see docs/security.md");
+                            + " locked. Set concordat.propagation.secrets, or remove the Concordat headers at the edge; see"
+                            + " docs/operating/security.md");
         }
     }
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of backup.md for consistent backups as they are printed there, while the sample is under load. */
+/** Runs the commands of cluster.md for consistent backups as printed there, while the sample is under load. */
 @Tag("exhaustive")
 class ConsistentBackupIT {
 
@@ -221,7 +221,7 @@ class ConsistentBackupIT {
     /** Returns the page's only shell block with this text. */
     private static String documented(String text) throws IOException {
         List<String> blocks = Pattern.compile("(?s)```sh\n(.*?)```")
-                .matcher(Files.readString(REPOSITORY.resolve("docs/operating/backup.md")))
+                .matcher(Files.readString(REPOSITORY.resolve("docs/operating/cluster.md")))
                 .results()
                 .map(block -> block.group(1).strip())
                 .filter(block -> block.contains(text))

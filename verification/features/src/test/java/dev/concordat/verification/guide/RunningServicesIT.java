@@ -42,7 +42,7 @@ import org.springframework.web.client.RestClient;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RunningServicesIT {
 
-    private static final Page CHECKLIST = Page.of("start/running-services.md");
+    private static final Page CHECKLIST = Page.of("start/differences.md");
     private static final String SERIALIZATION_FAILURE = "40001";
     private static final String CHECK_VIOLATION = "23514";
 

@@ -4,7 +4,7 @@ import dev.concordat.coordinator.cli.audit.rules.Finding.Description;
 import dev.concordat.protocol.BranchView;
 import dev.concordat.protocol.TransactionView;
 
-/** Describes the delivery of a decision to a branch, in the terms of troubleshooting.md. */
+/** Describes the delivery of a decision to a branch, in the terms of runbook.md. */
 final class DeliveryText {
 
     private DeliveryText() {}

@@ -63,7 +63,7 @@ final class InDoubtClassifier {
                     state(branch) + ", and its transaction is " + view.status() + ": nothing is decided"
                             + details(branch) + "." + deadline,
                     "It is aborted after its deadline. If it is not, the cluster has no leader: see"
-                            + " docs/operations.md, A coordinator is gone.");
+                            + " docs/operating/cluster.md, A coordinator is gone.");
         }
         BranchView branchView = branch.name().findIn(view).orElse(null);
         if (branchView == null) {

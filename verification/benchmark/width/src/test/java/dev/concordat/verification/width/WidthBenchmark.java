@@ -155,7 +155,7 @@ class WidthBenchmark {
         if (System.getProperty("width.write") != null) {
             Path page = Path.of(System.getProperty("test.repository"), "docs/reference/performance.md");
             Files.writeString(
-                    page, GeneratedTable.replaceIn(Files.readString(page), "## The cost of each feature", lines));
+                    page, GeneratedTable.replaceIn(Files.readString(page), "## What each feature costs", lines));
         }
     }
 

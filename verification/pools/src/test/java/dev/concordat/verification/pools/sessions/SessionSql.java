@@ -146,7 +146,7 @@ final class SessionSql {
 
     /**
      * Returns the expressions for the state that no program changes, but the starter does. On MySQL, the lock timeouts of a branch
-     * stay in the pool on purpose, as {@code mysql-details.md} states.
+     * stay in the pool on purpose, which saves two round trips.
      */
     private String otherState() {
         return postgres

@@ -20,7 +20,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/** Signs and verifies the request headers that propagate a context, as contract-headers.md specifies. Thread-safe. */
+/** Signs and verifies the request headers that propagate a context, as contract.md specifies. Thread-safe. */
 public final class Signatures {
 
     public static final Signatures NONE = new Signatures(List.of(), false, InstantSource.system());

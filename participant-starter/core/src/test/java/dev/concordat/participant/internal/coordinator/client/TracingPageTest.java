@@ -13,7 +13,7 @@ class TracingPageTest {
     @Test
     void namesTheMethodsThatRequestDecisions() throws IOException {
         assertThat(CoordinatorClient.class).hasDeclaredMethods("commit", "abort");
-        assertThat(Files.readString(Path.of("../../docs/integrations/tracing.md")))
+        assertThat(Files.readString(Path.of("../../docs/examples/otel.yaml")))
                 .contains("class: " + CoordinatorClient.class.getName(), "name: commit", "name: abort");
     }
 }

@@ -33,7 +33,7 @@ class SignaturesTest {
 
     @Test
     void producesTheTestVectorOfTheContract() throws IOException {
-        assertThat(Files.readString(Path.of("../../docs/reference/contract-headers.md")))
+        assertThat(Files.readString(Path.of("../../docs/reference/contract.md")))
                 .contains(SECRET, NAME + ": " + signed + "\n");
     }
 
