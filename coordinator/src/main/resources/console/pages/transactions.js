@@ -183,7 +183,8 @@ export default ({ paint, go, query }) => {
   function results() {
     return html`
       ${shown.items.length ? table('Transactions', COLUMNS, shown.items, one => one.transaction, 'brief') : open.length ? nothing : html`<p class="none">No transaction matches.
-        ${filter.name && !filter.label && !filter.cause ? html`<a href=${address({ name: '', label: filter.name })}>Search for it as a business key</a>` : nothing}</p>`}
+        ${filter.name && !filter.label && !filter.cause ? html`<a href=${address({ name: '', label: filter.name })}>Search for it as a business key</a>` : nothing}
+        ${filter.label ? 'A business key must match as a whole. An early abort has no record: search the log of the service that began it.' : nothing}</p>`}
       <p class="pages">
         ${filter.after ? html`<a class="button" href=${address({ after: '' })}>Newest</a>` : nothing}
         <span class="muted">${plural(shown.items.length, 'transaction')} on this page</span>

@@ -2,6 +2,7 @@ package dev.concordat.coordinator.cli;
 
 import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import dev.concordat.coordinator.cli.client.ClientFailure;
+import dev.concordat.coordinator.cli.client.Paragraph;
 import dev.concordat.coordinator.cli.client.TransactionReader;
 import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.internal.DisplayNames;
@@ -27,6 +28,10 @@ import tools.jackson.databind.JsonNode;
 /** Lists one page of transactions. */
 @Command(name = "list", description = "list transactions, newest first; all given criteria must match")
 final class ListCommand implements ShellCommand {
+
+    private static final String LABEL_NOT_FOUND =
+            "A label must match as a whole. Older transactions are in the history, if one is"
+                    + " kept: search in the console. An early abort has no record: search the log of the service that began it.";
 
     private static final int DEFAULT_LIMIT = 50;
 
@@ -60,7 +65,8 @@ final class ListCommand implements ShellCommand {
         List<TransactionView> views =
                 page.path("items").valueStream().map(TransactionReader::view).toList();
         String next = page.path("next").asString("");
-        session.print(page, () -> text(views, session.now()) + open(session) + hints(views, next, session));
+        session.print(
+                page, () -> withOpen(text(views, session.now()), views, open(session)) + hints(views, next, session));
         return Verdict.CLEAN;
     }
 
@@ -105,9 +111,13 @@ final class ListCommand implements ShellCommand {
                                 .toList(),
                         next.isEmpty() ? null : next,
                         pages.failures().isEmpty() ? null : pages.failures()),
-                () -> table(items, overall.now())
+                () -> withOpen(
+                                table(items, overall.now()),
+                                views,
+                                String.join(
+                                        "",
+                                        sessions.queryAll(this::open).values().values()))
                         + pages.failureText()
-                        + String.join("", sessions.queryAll(this::open).values().values())
                         + hints(views, next, overall));
         return pages.failures().isEmpty() ? Verdict.CLEAN : Verdict.WARNINGS;
     }
@@ -154,10 +164,18 @@ final class ListCommand implements ShellCommand {
         return cell.isEmpty() && !laterCells.isEmpty() ? "-" : cell;
     }
 
+    /** Adds the open transactions, or says where else to look for a label that was not found. */
+    private String withOpen(String table, List<TransactionView> views, String open) {
+        if (label == null || !views.isEmpty()) {
+            return table + open;
+        }
+        return open.isEmpty() ? table + "\n" + Paragraph.of(LABEL_NOT_FOUND, "") : open.stripLeading();
+    }
+
     /** The log has no record of a service's open transaction, so a search by label also reads the services' reports. */
     private String open(Session session) {
         String wanted = label == null ? null : DisplayNames.label(UserInput.unquote(label));
-        if (wanted == null || after != null) {
+        if (wanted == null || after != null || (status != null && !status.equalsIgnoreCase("active"))) {
             return "";
         }
         return UndecidedTransactions.read(session.coordinators(), ClusterSurvey.of(session.coordinators(), false))

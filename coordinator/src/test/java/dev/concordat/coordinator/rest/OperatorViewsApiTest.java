@@ -133,7 +133,10 @@ class OperatorViewsApiTest {
         node.post("/v1/undecided", """
                 {"participant": "trips", "instance": "a", "transactions": [{"transaction": "%s", "initiator": "trips",
                  "name": "book", "label": "trip-2", "holders": ["flights/b"]}]}""".formatted(id));
-        assertThat(shell("list", "--label=trip-2")).contains("Still open: " + id);
+        assertThat(shell("list", "--label=trip-2")).startsWith("Still open: " + id);
+        assertThat(shell("list", "--label=trip-2", "--status=committed"))
+                .contains("No transaction matches", "A label must match as a whole")
+                .doesNotContain(id.toString());
 
         RunningNode.Response aborted = post(id, "abort", "{\"reason\":\"stuck\"}");
         post(id, "abort", "{\"reason\":\"stuck\"}");

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.transaction.initiator;
 import dev.concordat.participant.internal.support.LogRate;
 import dev.concordat.participant.internal.transaction.branch.AbortCause;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.protocol.internal.Origin;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,10 +20,13 @@ final class AbortLog {
     /** {@code thrown} is the exception of the initiator's method, if any. */
     void write(BranchScope scope, AbortCause cause, @Nullable Throwable thrown) {
         if (LOG.isInfoEnabled() && rate.tryAcquire()) {
+            // An early abort reaches no coordinator, so only this line links it to its label.
+            Origin origin = scope.recordedOrigin();
             LOG.info(
-                    "Global transaction aborted, transaction={}, name={}, reason={}, cause={}",
+                    "Global transaction aborted, transaction={}, name={}{}, reason={}, cause={}",
                     scope.transaction(),
                     scope.begunBy().method(),
+                    origin == null || origin.label() == null ? "" : ", label=" + origin.label(),
                     cause.reason(),
                     AbortCause.oneLine(scope.failures().explain(cause, thrown), MAX_CAUSE));
         }

@@ -176,6 +176,17 @@ class ExplainedAbortsTest {
     }
 
     @Test
+    void logsTheLabelOfAnAbortThatHasNoRecord(CapturedOutput output) {
+        Throwable thrown = catchThrowable(() -> template.execute(CHECKOUT.withLabel("order\n4711"), transaction -> {
+            throw new IllegalStateException();
+        }));
+
+        assertThat(thrown).isInstanceOf(IllegalStateException.class);
+        assertThat(coordinator.requests()).isEmpty();
+        assertThat(output).containsOnlyOnce("name=checkout, label=order?4711, reason=requested");
+    }
+
+    @Test
     void logsNoAbortIfThereWasNothingToCommit(CapturedOutput output) {
         template.execute(CHECKOUT, transaction -> {
             call("http://stock/items").recordVotes(500, List.of("\"1\";participant=\"stock\";vote=refused"));
