@@ -11,6 +11,7 @@ import dev.concordat.coordinator.transaction.Committing;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Delivery;
 import dev.concordat.coordinator.transaction.Effect;
+import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.coordinator.transaction.Undelivered;
 import java.time.Duration;
@@ -254,12 +255,11 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
 
     /** Whether a step or a saga's next turn waits for this acknowledgement, which then must not wait for a batch. */
     private boolean blocksStep(Command.Acknowledge acknowledge) {
-        return switch (latestState.table().find(acknowledge.id())) {
-            case Undelivered open ->
-                open.isSaga() && open.branches().anyMatch(branch -> open.blockerOf(branch) != null);
-            case Active saga -> true;
-            case null, default -> false;
-        };
+        GlobalTransaction transaction = latestState.table().find(acknowledge.id());
+        return transaction instanceof Active
+                || (transaction instanceof Undelivered open
+                        && open.isSaga()
+                        && open.branches().anyMatch(branch -> open.blockerOf(branch) != null));
     }
 
     private void startCall(Term originTerm, DeliveryCall deliveryCall) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.protocol.AbortReason;
+import dev.concordat.protocol.internal.TurnPrefix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ class AbortReasonDocumentationTest {
 
     @Test
     void problemsPageListsExactlyTheReasonsThatAnApplicationCanGet() throws IOException {
-        Set<String> reasons = new TreeSet<>(Set.of("unknown"));
+        Set<String> reasons = new TreeSet<>(Set.of("unknown", TurnPrefix.CANCELLED));
         Stream.of(AbortReason.values()).map(AbortReason::wireName).forEach(reasons::add);
         Stream.of(AbortCode.values()).map(AbortCode::wireName).forEach(reasons::add);
 
