@@ -197,6 +197,32 @@ class FailedTurnIT {
     }
 
     @Test
+    void overdueTurnCannotWriteInTheConversationOfTheNext() {
+        String id = agency.beginLong(trip, "a, suspend");
+        GlobalTransactionOptions conversation = alone(id).withPrepare(Prepare.ON_REQUEST);
+        CompletableFuture<Boolean> hung = new CompletableFuture<>();
+        CompletableFuture<Boolean> wake = new CompletableFuture<>();
+        CompletableFuture<?> late = CompletableFuture.runAsync(
+                () -> global.execute(conversation.withTimeout(Duration.ofSeconds(1)), saga -> {
+                    hung.complete(true);
+                    wake.join();
+                    return agency.begin(trip, "write");
+                }),
+                Thread::startVirtualThread);
+        assertThat(hung).succeedsWithin(LIMIT);
+
+        global.execute(conversation, saga -> {
+            agency.begin(trip, AWAY + "write");
+            wake.complete(true);
+            assertThat(late).failsWithin(LIMIT);
+            return agency.begin(trip, "write");
+        });
+
+        assertThatThrownBy(late::join).hasStackTraceContaining("belongs to an earlier turn");
+        awaitJournalAfter(0, "try a", "write", "write", "confirm a");
+    }
+
+    @Test
     void silentFirstTurnAbortsItsSaga() {
         GlobalTransactionOptions saga =
                 GlobalTransactionOptions.DEFAULTS.withSaga().withTimeout(Duration.ofDays(3));

@@ -86,9 +86,12 @@ final class HeldTransaction {
         return heldConnection.session();
     }
 
-    /** Rejects a call that an earlier turn of a saga has lost. The turn that began this branch does not know of it. */
+    /** Rejects a lost call or a cancelled method of an earlier turn of a saga. The turn that began this branch does not know of it. */
     void checkSagaTurn(BranchScope scope) {
-        BranchId call = scope.branches().ownBranch().orElse(key().branch());
+        BranchId call = scope.branches()
+                .ownBranch()
+                .or(() -> SagaContext.of(scope).flatMap(SagaContext::resumptionPrefix))
+                .orElse(key().branch());
         if (SagaContext.of(scope).isPresent() && StepIds.turnOf(call) < StepIds.turnOf(key().branch())) {
             throw conversationLock.refusal("call " + call + " belongs to an earlier turn of the saga");
         }

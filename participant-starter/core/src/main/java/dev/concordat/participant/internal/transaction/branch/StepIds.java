@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 public final class StepIds {
 
     private static final String MARKER = "0s.";
-    private static final Pattern TURN = Pattern.compile("(?:r(\\d{1,9})\\.)?(?:t(\\d{1,9})\\.)?.*");
+    private static final Pattern TURN = Pattern.compile("(?:r(\\d{1,9})\\.)?(?:t(\\d{1,9})(?:\\.|$))?.*");
 
     private static final String TRY = "the TCC branch '";
 
