@@ -13,9 +13,9 @@ spec:
     metadata:
       labels: {app: orders}
     spec:
-      # Covers the sleep below (5 s), the wait for requests and conversations (30 s), and those for prepared branches and
-      # listeners (5 s each).
-      terminationGracePeriodSeconds: 60
+      # Covers the sleep below (5 s), the waits for conversations and for listeners (30 s each), and that for prepared
+      # branches (5 s).
+      terminationGracePeriodSeconds: 75
       containers:
         - name: orders
           image: orders
