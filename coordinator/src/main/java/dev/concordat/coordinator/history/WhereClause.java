@@ -31,7 +31,12 @@ final class WhereClause {
         add("label_digest = :label::bigint", "label", search.label(), label -> Long.toString(label.digest()));
         add("name = :name", "name", search.name(), Function.identity());
         add("participants @> array[:participant::text]", "participant", search.participant(), ParticipantName::value);
-        add("(owner is null or owner = :reader)", "reader", search.reader(), Function.identity());
+        // An abort by an operator or by the coordinators may have no owner, and its label is not for every client.
+        add(
+                "(owner = :reader or (owner is null and (label_digest is null or view ->> 'initiator' = :reader)))",
+                "reader",
+                search.reader(),
+                Function.identity());
     }
 
     private <T> void add(String condition, String name, @Nullable T criterion, Function<T, String> toParameter) {

@@ -171,6 +171,20 @@ class HistoryIT {
     }
 
     @Test
+    void clientDoesNotFindTheLabelOfAnotherServicesAbortWithoutAnOwner() {
+        log.raiseLevel(ClusterNodes.LABELS_LEVEL);
+        TransactionId id = log.newId();
+        log.apply(new Command.DecideAbort(id, AbortReason.REQUESTED, "stuck", List.of())
+                .withOrigin(new Origin("trips", "book", "trip-4711")));
+        awaitRows(1);
+
+        assertThat(List.of("trips", "shop"))
+                .map(reader -> found(
+                        new TransactionSearch(new TimeRange(null, null), null, null, null, null, reader, 10, null)))
+                .containsExactly(List.of(id.value()), List.of());
+    }
+
+    @Test
     void resultOfAnActionReplacesOnlyAnUnknownOne() {
         log.raiseLevel(ClusterNodes.LABELS_LEVEL);
         TransactionId id = log.newId();
