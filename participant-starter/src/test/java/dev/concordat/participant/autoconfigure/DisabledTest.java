@@ -33,9 +33,10 @@ class DisabledTest {
                 .withConfiguration(AutoConfigurations.of(ours))
                 .withPropertyValues("concordat.enabled=false")
                 .run(context -> assertThat(Arrays.asList(context.getBeanDefinitionNames()))
-                        // Still needed: the template, the application's fence migration, and confirm after each try.
-                        .filteredOn(name -> !name.matches(
-                                ".*(Tcc.*|FlywayLocation.*|(Resource|Disabled|FenceMigration)AutoConfiguration)"))
+                        // Still needed: the templates, the application's fence migration, and confirm after each try.
+                        .filteredOn(
+                                name -> !name.matches(
+                                        ".*(Tcc.*|SagaOperations|FlywayLocation.*|(Resource|Disabled|FenceMigration)AutoConfiguration)"))
                         .noneMatch(name -> name.contains("concordat")));
     }
 

@@ -53,7 +53,10 @@ class FailedCleanupIT {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void sessionThatStaysReadOnlyIsDiscarded(boolean atClose) throws SQLException {
-        JdbcFixture.execute(connection, "select 1");
+        // The first two queries each get a read-only transaction, and the third makes the session read-only.
+        for (int query = 0; query < 3; query++) {
+            JdbcFixture.execute(connection, "select 1");
+        }
         doThrow(new SQLException("canceled", "57014")).when(pooled).createStatement();
 
         assertThatThrownBy(atClose ? connection::close : () -> connection.setAutoCommit(false))

@@ -23,10 +23,10 @@ final class AbortLog {
             // An early abort reaches no coordinator, so only this line links it to its label.
             Origin origin = scope.recordedOrigin();
             LOG.info(
-                    "Global transaction aborted, transaction={}, name={}{}, reason={}, cause={}",
+                    "Global transaction aborted, transaction={}, name={}, reason={}, cause={}",
                     scope.transaction(),
-                    scope.begunBy().method(),
-                    origin == null || origin.label() == null ? "" : ", label=" + origin.label(),
+                    scope.begunBy().method()
+                            + (origin == null || origin.label() == null ? "" : ", label=" + origin.label()),
                     cause.reason(),
                     AbortCause.oneLine(scope.failures().explain(cause, thrown), MAX_CAUSE));
         }
