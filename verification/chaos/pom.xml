@@ -89,6 +89,12 @@
       <artifactId>byteman</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Only for the compiler, which otherwise warns about the statuses of the starter's exceptions. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-web</artifactId>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -97,6 +103,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <classpathDependencyExcludes>org.springframework:spring-web</classpathDependencyExcludes>
           <systemPropertyVariables>
             <crash.repository>${maven.multiModuleProjectDirectory}</crash.repository>
             <crash.ways>${crash.ways}</crash.ways>

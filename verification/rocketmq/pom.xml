@@ -95,6 +95,12 @@
         <exclusion><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-acl</artifactId></exclusion>
       </exclusions>
     </dependency>
+    <!-- Only for the compiler, which otherwise warns about the statuses of the starter's exceptions. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-web</artifactId>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -102,6 +108,9 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <classpathDependencyExcludes>org.springframework:spring-web</classpathDependencyExcludes>
+        </configuration>
       </plugin>
     </plugins>
   </build>
