@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.adapter.springweb;
 
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
+import io.micrometer.observation.ObservationRegistry;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,7 @@ import org.springframework.web.client.RestTemplate;
 
 /**
  * Puts the starter's interceptor back after {@code RestTemplate.setInterceptors} has removed it. A template calls its initializers
- * before a request reads the list of interceptors. Thread-safe.
+ * before a request reads the list of interceptors, and before its observation begins. Thread-safe.
  */
 final class InterceptorRestorer implements ClientHttpRequestInitializer {
 
@@ -19,6 +20,7 @@ final class InterceptorRestorer implements ClientHttpRequestInitializer {
     private final BranchPropagationInterceptor interceptor;
     private final FallbackInterceptor fallback;
     private @Nullable RestoredClient restored;
+    private @Nullable ObservationRegistry observed;
 
     private InterceptorRestorer(RestTemplate template, BranchPropagationInterceptor interceptor) {
         this.template = template;
@@ -44,6 +46,16 @@ final class InterceptorRestorer implements ClientHttpRequestInitializer {
         }
         if (restored != null) {
             restored.mark(request);
+        }
+        observeFailures();
+    }
+
+    /** A later customizer, such as that of Boot's metrics, or the application may replace the template's registry. */
+    private void observeFailures() {
+        ObservationRegistry registry = template.getObservationRegistry();
+        if (registry != null && !registry.equals(observed)) {
+            observed = CallFailures.addTo(registry);
+            template.setObservationRegistry(observed);
         }
     }
 }
