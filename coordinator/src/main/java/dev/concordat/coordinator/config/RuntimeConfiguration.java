@@ -17,15 +17,15 @@ import dev.concordat.coordinator.runtime.LockRequestLimiter;
 import dev.concordat.coordinator.runtime.LockService;
 import dev.concordat.coordinator.runtime.LockWatch;
 import dev.concordat.coordinator.runtime.LogAccess;
+import dev.concordat.coordinator.runtime.OpenTransactionTracker;
+import dev.concordat.coordinator.runtime.OrphanedBranches;
 import dev.concordat.coordinator.runtime.PolicyAdoption;
 import dev.concordat.coordinator.runtime.PollMode;
 import dev.concordat.coordinator.runtime.Polls;
 import dev.concordat.coordinator.runtime.Proposer;
 import dev.concordat.coordinator.runtime.SagaLimits;
-import dev.concordat.coordinator.runtime.SharedUnlistedBranches;
+import dev.concordat.coordinator.runtime.SharedOrphanedBranches;
 import dev.concordat.coordinator.runtime.TransactionAdmission;
-import dev.concordat.coordinator.runtime.UndecidedBranches;
-import dev.concordat.coordinator.runtime.UnlistedBranches;
 import dev.concordat.coordinator.runtime.VotingRound;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -131,23 +131,23 @@ class RuntimeConfiguration {
 
     /** Exposes the tracker that the API, the console and the meters share. */
     @Bean
-    UndecidedBranches undecidedBranches(Coordinator coordinator) {
-        return coordinator.undecided();
+    OpenTransactionTracker openTransactionTracker(Coordinator coordinator) {
+        return coordinator.openTransactions();
     }
 
     @Bean
-    UnlistedBranches unlistedBranches(Coordinator coordinator) {
-        return coordinator.unlisted();
+    OrphanedBranches orphanedBranches(Coordinator coordinator) {
+        return coordinator.orphans();
     }
 
     @Bean
-    SharedUnlistedBranches sharedUnlistedBranches(
-            UnlistedBranches local, ReplicatedLog log, SharedRelay relay, AppliedFeed feed) {
-        return new SharedUnlistedBranches(local, log, relay.of(SharedRelay.Topic.UNLISTED), feed::isLeader);
+    SharedOrphanedBranches sharedOrphanedBranches(
+            OrphanedBranches local, ReplicatedLog log, SharedRelay relay, AppliedFeed feed) {
+        return new SharedOrphanedBranches(local, log, relay.of(SharedRelay.Topic.UNLISTED), feed::isLeader);
     }
 
     @Bean(destroyMethod = "close")
-    Loop unlistedBranchSender(SharedUnlistedBranches shared) {
+    Loop orphanedBranchSender(SharedOrphanedBranches shared) {
         return Loop.every(Duration.ofSeconds(1), "unlisted-branches", shared::sendToLeader);
     }
 

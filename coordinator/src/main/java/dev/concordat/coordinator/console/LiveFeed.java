@@ -6,7 +6,7 @@ import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.loop.Loop;
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.AppliedListener;
-import dev.concordat.coordinator.runtime.UndecidedBranches;
+import dev.concordat.coordinator.runtime.OpenTransactionTracker;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Effect;
 import java.time.Duration;
@@ -41,7 +41,7 @@ final class LiveFeed implements AppliedListener, AutoCloseable {
     private static final int UNDECIDED_SHOWN = 10;
 
     private final ReplicatedLog log;
-    private final UndecidedBranches undecided;
+    private final OpenTransactionTracker openTransactions;
     private final InstantSource clock;
     private final JsonMapper mapper;
     private final ThroughputCounter throughputCounter = new ThroughputCounter();
@@ -57,8 +57,8 @@ final class LiveFeed implements AppliedListener, AutoCloseable {
             InstantSource clock,
             JsonMapper mapper,
             AppliedFeed applied,
-            UndecidedBranches undecided) {
-        this.undecided = undecided;
+            OpenTransactionTracker openTransactions) {
+        this.openTransactions = openTransactions;
         this.log = log;
         this.clock = clock;
         this.mapper = mapper;
@@ -90,8 +90,14 @@ final class LiveFeed implements AppliedListener, AutoCloseable {
         Instant now = clock.instant();
         InFlightSummary summary = summarize(state, now);
         String statusJson = mapper.writeValueAsString(NodeStatus.of(
-                now, status, summary, undecided.countUnlogged(), state.table().size(), secondStats));
-        String stuck = mapper.writeValueAsString(new StuckEvent(summary.stuck(), undecided.list(UNDECIDED_SHOWN)));
+                now,
+                status,
+                summary,
+                openTransactions.countUnlogged(),
+                state.table().size(),
+                secondStats));
+        String stuck =
+                mapper.writeValueAsString(new StuckEvent(summary.stuck(), openTransactions.list(UNDECIDED_SHOWN)));
         synchronized (this) {
             latest = latest.next(statusJson, stuck);
             notifyAll();
@@ -103,7 +109,7 @@ final class LiveFeed implements AppliedListener, AutoCloseable {
      *
      * @param inquired transactions with prepared branches and no decision
      */
-    record StuckEvent(@JsonUnwrapped StuckTransactions stuck, UndecidedBranches.UndecidedList inquired) {}
+    record StuckEvent(@JsonUnwrapped StuckTransactions stuck, OpenTransactionTracker.UndecidedList inquired) {}
 
     /** Called by the loop, and for the first viewer. */
     private synchronized InFlightSummary summarize(CoordinatorState state, Instant now) {

@@ -4,11 +4,11 @@ import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.CompletionWatch;
 import dev.concordat.coordinator.runtime.DelayedDeliveries;
 import dev.concordat.coordinator.runtime.DeliveryWatch;
+import dev.concordat.coordinator.runtime.FailedCallCleanup;
 import dev.concordat.coordinator.runtime.PendingAcknowledgements;
 import dev.concordat.coordinator.runtime.Proposer;
 import dev.concordat.coordinator.runtime.SharedVoting;
 import dev.concordat.coordinator.runtime.StateView;
-import dev.concordat.coordinator.runtime.UncountedBranches;
 import dev.concordat.coordinator.runtime.VotingRound;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -50,11 +50,11 @@ class DispatchConfiguration {
     }
 
     @Bean
-    UncountedBranches uncountedBranches(
+    FailedCallCleanup failedCallCleanup(
             StateView view, @Qualifier("deliveryGateway") Gateway gateway, AppliedFeed feed) {
-        UncountedBranches branches = new UncountedBranches(view, new BestEffortAborts(view, gateway)::send);
-        feed.subscribe(branches);
-        return branches;
+        FailedCallCleanup cleanup = new FailedCallCleanup(view, new BestEffortAborts(view, gateway)::send);
+        feed.subscribe(cleanup);
+        return cleanup;
     }
 
     @Bean

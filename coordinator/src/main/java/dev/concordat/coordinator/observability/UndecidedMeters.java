@@ -1,7 +1,7 @@
 package dev.concordat.coordinator.observability;
 
-import dev.concordat.coordinator.runtime.UndecidedBranches;
-import dev.concordat.coordinator.runtime.UnlistedBranches;
+import dev.concordat.coordinator.runtime.OpenTransactionTracker;
+import dev.concordat.coordinator.runtime.OrphanedBranches;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.InstantSource;
 import org.springframework.stereotype.Component;
@@ -11,14 +11,18 @@ import org.springframework.stereotype.Component;
 final class UndecidedMeters {
 
     UndecidedMeters(
-            MeterRegistry registry, UndecidedBranches undecided, UnlistedBranches unlisted, InstantSource clock) {
-        CoordinatorMetric.UNLISTED.counter(registry, unlisted, UnlistedBranches::count);
-        CoordinatorMetric.UNDECIDED.gauge(registry, () -> undecided.list(0).branches());
-        CoordinatorMetric.OLDEST_UNDECIDED.gauge(registry, () -> oldestSeconds(undecided, clock));
+            MeterRegistry registry,
+            OpenTransactionTracker openTransactions,
+            OrphanedBranches orphans,
+            InstantSource clock) {
+        CoordinatorMetric.UNLISTED.counter(registry, orphans, OrphanedBranches::count);
+        CoordinatorMetric.UNDECIDED.gauge(
+                registry, () -> openTransactions.list(0).branches());
+        CoordinatorMetric.OLDEST_UNDECIDED.gauge(registry, () -> oldestSeconds(openTransactions, clock));
     }
 
-    private static double oldestSeconds(UndecidedBranches undecided, InstantSource clock) {
-        return undecided.oldestInquired().stream()
+    private static double oldestSeconds(OpenTransactionTracker openTransactions, InstantSource clock) {
+        return openTransactions.oldestInquired().stream()
                 .mapToDouble(oldest ->
                         Math.max(0, clock.millis() - oldest.createdAt().toEpochMilli()) / 1000.0)
                 .findFirst()

@@ -36,7 +36,7 @@ final class Aborts {
         Requester requester = Requesters.of(http);
         if (requester.origin() == null && Operators.intervenes(http, null, !branches.isEmpty())) {
             GlobalTransaction known = coordinator.read().table().find(id);
-            List<ParticipantName> reported = coordinator.undecided().participantsOf(id);
+            List<ParticipantName> reported = coordinator.openTransactions().participantsOf(id);
             boolean isOfService = coordinator.origins().of(id) != null
                     || (known == null ? !reported.isEmpty() : known.header().initiator() != null);
             if (Operators.intervenes(http, known == null ? null : known.header().owner(), !isOfService)) {

@@ -1,7 +1,7 @@
 package dev.concordat.coordinator.rest;
 
 import dev.concordat.coordinator.runtime.Coordinator;
-import dev.concordat.coordinator.runtime.UncountedBranches;
+import dev.concordat.coordinator.runtime.FailedCallCleanup;
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.transaction.Active;
@@ -50,19 +50,19 @@ final class TicketController {
     private final Coordinator coordinator;
     private final Identifiers identifiers;
     private final BranchRequestConverter branchConverter;
-    private final UncountedBranches uncounted;
+    private final FailedCallCleanup failedCallCleanup;
     private final InstantSource clock;
 
     TicketController(
             Coordinator coordinator,
             Identifiers identifiers,
             BranchRequestConverter branchConverter,
-            UncountedBranches uncounted,
+            FailedCallCleanup failedCallCleanup,
             InstantSource clock) {
         this.coordinator = coordinator;
         this.identifiers = identifiers;
         this.branchConverter = branchConverter;
-        this.uncounted = uncounted;
+        this.failedCallCleanup = failedCallCleanup;
         this.clock = clock;
     }
 
@@ -140,7 +140,7 @@ final class TicketController {
         if (!(state.table().find(transaction) instanceof Decided)) {
             requireTicket(state, transaction, body.ticket());
         }
-        uncounted.add(transaction, branchConverter.convert(body.branches()));
+        failedCallCleanup.add(transaction, branchConverter.convert(body.branches()));
     }
 
     private static Active requireTicket(CoordinatorState state, TransactionId id, String ticket) {

@@ -1,8 +1,8 @@
 package dev.concordat.coordinator.rest;
 
 import dev.concordat.coordinator.runtime.Coordinator;
+import dev.concordat.coordinator.runtime.OpenTransactionTracker;
 import dev.concordat.coordinator.runtime.Origins;
-import dev.concordat.coordinator.runtime.UndecidedBranches;
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.web.auth.Callers;
@@ -25,12 +25,12 @@ final class UndecidedController {
 
     private static final int MAX_LISTED = 500;
 
-    private final UndecidedBranches undecided;
+    private final OpenTransactionTracker openTransactions;
     private final Origins origins;
 
-    UndecidedController(UndecidedBranches undecided, Coordinator coordinator) {
+    UndecidedController(OpenTransactionTracker openTransactions, Coordinator coordinator) {
         this.origins = coordinator.origins();
-        this.undecided = undecided;
+        this.openTransactions = openTransactions;
     }
 
     @GetMapping("/v1/undecided")
@@ -42,8 +42,8 @@ final class UndecidedController {
                     "Those that participants inquired about or reported at this node in the last 30 seconds, oldest first, at"
                             + " most 500. Each node has its own list. status is unknown, active or lost.")
     @ApiResponse(responseCode = "200", description = "the list of this node")
-    UndecidedBranches.UndecidedList undecided() {
-        return undecided.list(MAX_LISTED);
+    OpenTransactionTracker.UndecidedList undecided() {
+        return openTransactions.list(MAX_LISTED);
     }
 
     /** An initiator without a database has only the client role, under a name of its own. */
@@ -60,7 +60,7 @@ final class UndecidedController {
             Requesters.participant(http, new ParticipantName(report.participant()));
         }
         origins.record(report);
-        undecided.record(report);
+        openTransactions.record(report);
         return ResponseEntity.noContent().build();
     }
 }

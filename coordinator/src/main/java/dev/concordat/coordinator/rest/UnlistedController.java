@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.rest;
 
-import dev.concordat.coordinator.runtime.SharedUnlistedBranches;
+import dev.concordat.coordinator.runtime.SharedOrphanedBranches;
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.web.request.Identifiers;
@@ -16,11 +16,11 @@ import org.springframework.web.bind.annotation.RestController;
 @Tag(name = "Transactions")
 final class UnlistedController {
 
-    private final SharedUnlistedBranches unlisted;
+    private final SharedOrphanedBranches orphans;
     private final Identifiers identifiers;
 
-    UnlistedController(SharedUnlistedBranches unlisted, Identifiers identifiers) {
-        this.unlisted = unlisted;
+    UnlistedController(SharedOrphanedBranches orphans, Identifiers identifiers) {
+        this.orphans = orphans;
         this.identifiers = identifiers;
     }
 
@@ -32,7 +32,7 @@ final class UnlistedController {
             description = "A branch appears once its participant has inquired about it. The nodes keep the last 10,000"
                     + " in memory, so an empty list proves nothing.")
     @ApiResponse(responseCode = "200", description = "the known branches")
-    SharedUnlistedBranches.UnlistedList unlisted(@PathVariable String id) {
-        return unlisted.of(identifiers.transaction(id));
+    SharedOrphanedBranches.UnlistedList unlisted(@PathVariable String id) {
+        return orphans.of(identifiers.transaction(id));
     }
 }

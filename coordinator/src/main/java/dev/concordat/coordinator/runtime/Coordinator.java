@@ -261,7 +261,7 @@ public final class Coordinator {
         transactionAdmission.admitAbort(id, log.applied());
         if (branches.isEmpty()
                 && LogStart.isPrecededBy(log.applied(), id)
-                && undecided().isInquired(id)) {
+                && openTransactions().isInquired(id)) {
             // An initiator lists the branches that it knows. Any other caller cannot rule out an earlier commit.
             return new Reply.Rejected(new Rejection.OlderThanLog(id, LogStart.of(log.applied())));
         }
@@ -326,14 +326,14 @@ public final class Coordinator {
         return inquiryFlow.resolve(branchInquiries);
     }
 
-    /** Returns the branches for which {@link #outcomes} returned {@code pending} on this node. */
-    public UndecidedBranches undecided() {
-        return inquiryFlow.undecided();
+    /** Returns the tracker of the branches for which {@link #outcomes} returned {@code pending} on this node. */
+    public OpenTransactionTracker openTransactions() {
+        return inquiryFlow.openTransactions();
     }
 
     /** Returns the tracker of the branches that committed transactions have left out. */
-    public UnlistedBranches unlisted() {
-        return inquiryFlow.unlisted();
+    public OrphanedBranches orphans() {
+        return inquiryFlow.orphans();
     }
 
     /**

@@ -25,24 +25,24 @@ final class InquiryFlow {
     private final Proposer proposer;
     private final InstantSource clock;
     private final Origins origins;
-    private final UndecidedBranches undecided;
-    private final UnlistedBranches unlisted;
+    private final OpenTransactionTracker openTransactions;
+    private final OrphanedBranches orphans;
 
     InquiryFlow(LogAccess log, Proposer proposer, InstantSource clock, Origins origins) {
         this.log = log;
         this.proposer = proposer;
         this.clock = clock;
         this.origins = origins;
-        this.undecided = new UndecidedBranches(log::applied, clock);
-        this.unlisted = new UnlistedBranches(clock);
+        this.openTransactions = new OpenTransactionTracker(log::applied, clock);
+        this.orphans = new OrphanedBranches(clock);
     }
 
-    UndecidedBranches undecided() {
-        return undecided;
+    OpenTransactionTracker openTransactions() {
+        return openTransactions;
     }
 
-    UnlistedBranches unlisted() {
-        return unlisted;
+    OrphanedBranches orphans() {
+        return orphans;
     }
 
     List<Outcome> resolve(List<BranchInquiry> inquiries) {
@@ -51,8 +51,8 @@ final class InquiryFlow {
         while (true) {
             switch (step) {
                 case InquiryPlan.Step.Respond respond -> {
-                    undecided.record(inquiries, respond.outcomes());
-                    unlisted.record(inquiries, log.applied());
+                    openTransactions.record(inquiries, respond.outcomes());
+                    orphans.record(inquiries, log.applied());
                     reportLost(inquiries);
                     return respond.outcomes();
                 }

@@ -25,7 +25,8 @@ final class OpenReports {
         int stored = latest.values().stream()
                 .mapToInt(each -> each.transactions().size())
                 .sum();
-        if (!report.transactions().isEmpty() && stored + report.transactions().size() <= UndecidedBranches.CAPACITY) {
+        if (!report.transactions().isEmpty()
+                && stored + report.transactions().size() <= OpenTransactionTracker.CAPACITY) {
             latest.put(reporter, new Received(report.transactions(), now));
         }
     }
@@ -41,6 +42,6 @@ final class OpenReports {
     private void evict(Instant now) {
         latest.values()
                 .removeIf(received ->
-                        received.at().plus(UndecidedBranches.RETENTION).isBefore(now));
+                        received.at().plus(OpenTransactionTracker.RETENTION).isBefore(now));
     }
 }

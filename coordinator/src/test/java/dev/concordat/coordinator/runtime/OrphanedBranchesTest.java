@@ -2,7 +2,7 @@ package dev.concordat.coordinator.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.coordinator.runtime.UnlistedBranches.UnlistedBranch;
+import dev.concordat.coordinator.runtime.OrphanedBranches.UnlistedBranch;
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
@@ -21,21 +21,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class UnlistedBranchesTest {
+class OrphanedBranchesTest {
 
     private static final long NOW = 1_750_000_000_000L;
     private static final TransactionId ID = TransactionId.of(NOW, new byte[10]);
     private static final List<BranchSpec> LISTED =
             List.of(new BranchSpec(new BranchId("1"), new ParticipantName("bank"), null, Vote.PREPARED));
 
-    private final UnlistedBranches unlisted = new UnlistedBranches(InstantSource.system());
+    private final OrphanedBranches orphans = new OrphanedBranches(InstantSource.system());
 
     @ParameterizedTest
     @CsvSource({"1, bank, 0", "2, bank, 1", "1, shop, 1"})
     void countsABranchThatTheCommitDoesNotList(String branch, String participant, long count) {
-        unlisted.record(inquiry(branch, participant), after(new Command.DecideCommit(ID, LISTED)));
+        orphans.record(inquiry(branch, participant), after(new Command.DecideCommit(ID, LISTED)));
 
-        assertThat(unlisted.count()).isEqualTo(count);
+        assertThat(orphans.count()).isEqualTo(count);
     }
 
     @ParameterizedTest
@@ -44,45 +44,45 @@ class UnlistedBranchesTest {
         BranchSpec kept = new BranchSpec(new BranchId("t2.1"), new ParticipantName("bank"), null, Vote.PREPARED);
         CoordinatorState begun = after(new Command.Begin(ID, null, Duration.ofMinutes(1), null, true));
 
-        unlisted.record(
+        orphans.record(
                 inquiry(branch, "bank"),
                 Protocol.apply(begun, new Command.DecideCommit(ID, List.of(kept)), begun.now())
                         .state());
 
-        assertThat(unlisted.count()).isEqualTo(count);
+        assertThat(orphans.count()).isEqualTo(count);
     }
 
     @Test
     void ignoresAbortedAndUnknownTransactions() {
         Command abort = new Command.DecideAbort(ID, AbortReason.REQUESTED, null, LISTED, null, null, null);
 
-        unlisted.record(inquiry("2", "bank"), after(abort));
-        unlisted.record(inquiry("2", "bank"), CoordinatorState.empty());
+        orphans.record(inquiry("2", "bank"), after(abort));
+        orphans.record(inquiry("2", "bank"), CoordinatorState.empty());
 
-        assertThat(unlisted.count()).isZero();
+        assertThat(orphans.count()).isZero();
     }
 
     @Test
     void remembersEachBranchOnceAndNoOutcomeMarker() {
         CoordinatorState committed = after(new Command.DecideCommit(ID, LISTED));
 
-        List.of("1", "2", "2", "2.00k3").forEach(branch -> unlisted.record(inquiry(branch, "bank"), committed));
+        List.of("1", "2", "2", "2.00k3").forEach(branch -> orphans.record(inquiry(branch, "bank"), committed));
 
-        assertThat(unlisted.of(ID.value())).containsExactly(new UnlistedBranch(ID.value(), "2", "bank"));
-        assertThat(unlisted.of("another")).isEmpty();
+        assertThat(orphans.of(ID.value())).containsExactly(new UnlistedBranch(ID.value(), "2", "bank"));
+        assertThat(orphans.of("another")).isEmpty();
     }
 
     @Test
     void batchesContinueAfterTheOldestBranchesAreForgotten() {
-        int added = UnlistedBranches.CAPACITY + 2;
-        IntStream.range(0, added).forEach(i -> unlisted.add(new UnlistedBranch(ID.value(), "b" + i, null)));
+        int added = OrphanedBranches.CAPACITY + 2;
+        IntStream.range(0, added).forEach(i -> orphans.add(new UnlistedBranch(ID.value(), "b" + i, null)));
 
-        UnlistedBranches.Batch first = unlisted.after(0, 2);
-        UnlistedBranches.Batch rest = unlisted.after(first.position(), added);
+        OrphanedBranches.Batch first = orphans.after(0, 2);
+        OrphanedBranches.Batch rest = orphans.after(first.position(), added);
 
         assertThat(first.branches()).extracting(UnlistedBranch::branch).containsExactly("b2", "b3");
-        assertThat(rest.branches()).hasSize(UnlistedBranches.CAPACITY - 2);
-        assertThat(unlisted.after(rest.position(), added).branches()).isEmpty();
+        assertThat(rest.branches()).hasSize(OrphanedBranches.CAPACITY - 2);
+        assertThat(orphans.after(rest.position(), added).branches()).isEmpty();
     }
 
     private static List<BranchInquiry> inquiry(String branch, String participant) {

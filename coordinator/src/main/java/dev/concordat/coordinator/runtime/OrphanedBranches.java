@@ -19,15 +19,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Counts, logs and remembers the branches that their committed transaction does not list, and that are therefore rolled back.
- * Only their inquiries reveal them. Failed calls and retries leave them too, so they are no hazard.
+ * Only their inquiries reveal them. Failed calls and retries leave them too, so they are no hazard. The API and the metrics call
+ * them <em>unlisted</em>.
  *
  * <p>The data is in memory, bounded, and for operators only. Thread-safe.
  */
-public final class UnlistedBranches {
+public final class OrphanedBranches {
 
     static final int CAPACITY = 10_000;
 
-    private static final Logger LOG = LoggerFactory.getLogger(UnlistedBranches.class);
+    private static final Logger LOG = LoggerFactory.getLogger(OrphanedBranches.class);
     private static final long INTERVAL_MILLIS = Duration.ofMinutes(1).toMillis();
     private static final int LINES_PER_INTERVAL = 20;
 
@@ -52,7 +53,7 @@ public final class UnlistedBranches {
      */
     record Batch(List<UnlistedBranch> branches, long position) {}
 
-    UnlistedBranches(InstantSource clock) {
+    OrphanedBranches(InstantSource clock) {
         this.clock = clock;
     }
 

@@ -28,12 +28,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the branches whose inquiries this node answered with {@code pending}, and the transactions that instances report as
- * open. They hold locks, and the log has no trace of them until their initiator requests a decision.
+ * open. They hold locks, and the log has no trace of them until their initiator requests a decision. The API and the metrics call them
+ * <em>undecided</em>.
  *
  * <p>The data is local to this node, bounded, and for operators only: no decision depends on it, and participants restore it after
  * a restart by inquiring again. Thread-safe.
  */
-public final class UndecidedBranches {
+public final class OpenTransactionTracker {
 
     /** Participants inquire every second by default. */
     static final Duration RETENTION = Duration.ofSeconds(30);
@@ -90,7 +91,7 @@ public final class UndecidedBranches {
      *
      * @param state supplies the state applied on this node
      */
-    UndecidedBranches(Supplier<CoordinatorState> state, InstantSource clock) {
+    OpenTransactionTracker(Supplier<CoordinatorState> state, InstantSource clock) {
         this.state = state;
         this.clock = clock;
     }

@@ -16,10 +16,11 @@ import java.util.stream.Stream;
 
 /**
  * Remembers the branches that a plain REST caller's failed calls have left, and aborts those that the decision does not list.
+ * Services report them to {@code /uncounted}.
  * That is the outcome which their inquiries would get seconds later, so the data is only in this node's memory, and may be lost.
  * No order precedes the decision, because a call that counts may still list the same branch (R1). Thread-safe.
  */
-public final class UncountedBranches implements AppliedListener {
+public final class FailedCallCleanup implements AppliedListener {
 
     private static final int MAX_TRANSACTIONS = 1_000;
 
@@ -28,7 +29,7 @@ public final class UncountedBranches implements AppliedListener {
     private final Map<TransactionId, List<BranchSpec>> waiting = new LinkedHashMap<>();
 
     /** {@code abort} sends the order, and must not block. */
-    public UncountedBranches(StateView view, BiConsumer<TransactionId, BranchSpec> abort) {
+    public FailedCallCleanup(StateView view, BiConsumer<TransactionId, BranchSpec> abort) {
         this.view = view;
         this.abort = abort;
     }

@@ -2,7 +2,7 @@ package dev.concordat.coordinator.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.coordinator.runtime.UndecidedBranches.UndecidedTransaction;
+import dev.concordat.coordinator.runtime.OpenTransactionTracker.UndecidedTransaction;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Outcome;
@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class UndecidedBranchesTest {
+class OpenTransactionTrackerTest {
 
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
     private Instant now = START;
-    private final UndecidedBranches undecided = new UndecidedBranches(CoordinatorState::empty, () -> now);
+    private final OpenTransactionTracker tracker = new OpenTransactionTracker(CoordinatorState::empty, () -> now);
 
     private static BranchInquiry inquiry(int transaction, String branch) {
         TransactionId id = TransactionId.of(START.toEpochMilli() + transaction, new byte[TransactionId.RANDOM_BYTES]);
@@ -28,14 +28,14 @@ class UndecidedBranchesTest {
     }
 
     private void respond(Outcome outcome, List<BranchInquiry> inquiries) {
-        undecided.record(inquiries, Collections.nCopies(inquiries.size(), outcome));
+        tracker.record(inquiries, Collections.nCopies(inquiries.size(), outcome));
     }
 
     @Test
     void groupsRepeatedInquiriesByTransactionOldestFirst() {
         respond(Outcome.PENDING, List.of(inquiry(2, "1"), inquiry(1, "1"), inquiry(1, "2"), inquiry(1, "1")));
 
-        UndecidedBranches.UndecidedList list = undecided.list(1);
+        OpenTransactionTracker.UndecidedList list = tracker.list(1);
 
         assertThat(list.transactions()).isEqualTo(2);
         assertThat(list.branches()).isEqualTo(3);
@@ -49,17 +49,17 @@ class UndecidedBranchesTest {
         respond(Outcome.PENDING, List.of(inquiry(1, "1")));
         respond(Outcome.ABORT, List.of(inquiry(1, "1")));
 
-        assertThat(undecided.list(1).branches()).isZero();
+        assertThat(tracker.list(1).branches()).isZero();
     }
 
     @Test
     void keepsABranchOnlyWhileItsParticipantInquires() {
         respond(Outcome.PENDING, List.of(inquiry(1, "1"), inquiry(2, "1")));
-        now = now.plus(UndecidedBranches.RETENTION);
+        now = now.plus(OpenTransactionTracker.RETENTION);
         respond(Outcome.PENDING, List.of(inquiry(2, "1")));
         now = now.plusSeconds(1);
 
-        assertThat(undecided.list(2).items())
+        assertThat(tracker.list(2).items())
                 .extracting(UndecidedTransaction::transaction)
                 .containsExactly(inquiry(2, "1").transaction().value());
     }
@@ -68,26 +68,26 @@ class UndecidedBranchesTest {
     void isBoundedAndReusesTheSpaceOfStaleBranches() {
         respond(
                 Outcome.PENDING,
-                IntStream.rangeClosed(0, UndecidedBranches.CAPACITY)
+                IntStream.rangeClosed(0, OpenTransactionTracker.CAPACITY)
                         .mapToObj(number -> inquiry(number, "1"))
                         .toList());
-        assertThat(undecided.list(0).branches()).isEqualTo(UndecidedBranches.CAPACITY);
+        assertThat(tracker.list(0).branches()).isEqualTo(OpenTransactionTracker.CAPACITY);
 
-        now = now.plus(UndecidedBranches.RETENTION).plusSeconds(1);
+        now = now.plus(OpenTransactionTracker.RETENTION).plusSeconds(1);
         respond(Outcome.PENDING, List.of(inquiry(0, "2")));
 
-        assertThat(undecided.list(0).branches()).isEqualTo(1);
+        assertThat(tracker.list(0).branches()).isEqualTo(1);
     }
 
     @Test
     void mergesReportsUntilTheirInstancesReplaceOrStopThem() {
         String id = inquiry(1, "1").transaction().value();
-        undecided.record(new OpenReport(
+        tracker.record(new OpenReport(
                 "west", "w", List.of(new OpenReport.OpenTransaction(id, null, null, List.of("west/w")))));
-        undecided.record(new OpenReport(
+        tracker.record(new OpenReport(
                 "east", "e", List.of(new OpenReport.OpenTransaction(id, "east", "pay", List.of("east/e", "west/w")))));
 
-        assertThat(undecided.list(2).items())
+        assertThat(tracker.list(2).items())
                 .containsExactly(new UndecidedTransaction(
                         id,
                         "unknown",
@@ -97,20 +97,20 @@ class UndecidedBranchesTest {
                         "pay",
                         List.of("east/e", "west/w"),
                         null));
-        assertThat(undecided.oldestInquired()).isEmpty();
+        assertThat(tracker.oldestInquired()).isEmpty();
 
-        undecided.record(new OpenReport("east", "e", List.of()));
-        assertThat(undecided.list(2).items().getFirst().holders()).containsExactly("west/w");
+        tracker.record(new OpenReport("east", "e", List.of()));
+        assertThat(tracker.list(2).items().getFirst().holders()).containsExactly("west/w");
 
-        now = now.plus(UndecidedBranches.RETENTION).plusSeconds(1);
-        assertThat(undecided.list(2).items()).isEmpty();
+        now = now.plus(OpenTransactionTracker.RETENTION).plusSeconds(1);
+        assertThat(tracker.list(2).items()).isEmpty();
     }
 
     @Test
     void reportsAreBounded() {
-        for (int instance = 0; instance <= UndecidedBranches.CAPACITY / OpenReport.MAX_TRANSACTIONS; instance++) {
+        for (int instance = 0; instance <= OpenTransactionTracker.CAPACITY / OpenReport.MAX_TRANSACTIONS; instance++) {
             int first = instance * OpenReport.MAX_TRANSACTIONS;
-            undecided.record(new OpenReport(
+            tracker.record(new OpenReport(
                     "east",
                     "i" + instance,
                     IntStream.range(first, first + OpenReport.MAX_TRANSACTIONS)
@@ -119,6 +119,6 @@ class UndecidedBranchesTest {
                             .toList()));
         }
 
-        assertThat(undecided.list(0).transactions()).isEqualTo(UndecidedBranches.CAPACITY);
+        assertThat(tracker.list(0).transactions()).isEqualTo(OpenTransactionTracker.CAPACITY);
     }
 }

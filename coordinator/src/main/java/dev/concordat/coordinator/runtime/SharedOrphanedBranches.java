@@ -3,7 +3,7 @@ package dev.concordat.coordinator.runtime;
 import dev.concordat.coordinator.log.LeaderRelay;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.log.TypedRelay;
-import dev.concordat.coordinator.runtime.UnlistedBranches.UnlistedBranch;
+import dev.concordat.coordinator.runtime.OrphanedBranches.UnlistedBranch;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.Comparator;
@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Collects the {@link UnlistedBranches} of all nodes at the leader, without a log entry, so that any node can list them. Each
+ * Collects the {@link OrphanedBranches} of all nodes at the leader, without a log entry, so that any node can list them. Each
  * node sends its branches again to a new leader. A branch is lost only if every node that knows it restarts. Thread-safe.
  */
-public final class SharedUnlistedBranches {
+public final class SharedOrphanedBranches {
 
     private static final int BATCH_SIZE = 500;
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    private final UnlistedBranches local;
+    private final OrphanedBranches local;
     private final ReplicatedLog log;
     private final TypedRelay<Request, UnlistedList> leader;
     private long term;
@@ -34,8 +34,8 @@ public final class SharedUnlistedBranches {
     /** Adds branches at the leader, or queries those of a transaction. */
     record Request(List<UnlistedBranch> added, @Nullable String transaction) {}
 
-    public SharedUnlistedBranches(
-            UnlistedBranches local, ReplicatedLog log, LeaderRelay relay, BooleanSupplier isLeader) {
+    public SharedOrphanedBranches(
+            OrphanedBranches local, ReplicatedLog log, LeaderRelay relay, BooleanSupplier isLeader) {
         this.local = local;
         this.log = log;
         this.leader = new TypedRelay<>(
@@ -45,7 +45,7 @@ public final class SharedUnlistedBranches {
                 request -> serve(local, request));
     }
 
-    private static UnlistedList serve(UnlistedBranches local, Request request) {
+    private static UnlistedList serve(OrphanedBranches local, Request request) {
         request.added().forEach(local::add);
         return new UnlistedList(request.transaction() == null ? List.of() : local.of(request.transaction()));
     }
@@ -53,7 +53,7 @@ public final class SharedUnlistedBranches {
     /** Sends the next branches that the current leader has not confirmed. */
     public synchronized void sendToLeader() {
         long current = log.status().term();
-        UnlistedBranches.Batch batch = local.after(current == term ? sent : 0, BATCH_SIZE);
+        OrphanedBranches.Batch batch = local.after(current == term ? sent : 0, BATCH_SIZE);
         if (!batch.branches().isEmpty()
                 && leader.send(new Request(batch.branches(), null)).isPresent()) {
             term = current;

@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class UncountedBranchesTest {
+class FailedCallCleanupTest {
 
     private static final LogTime NOW = new LogTime(1_800_000_000_000L);
     private static final TransactionId ID = TransactionId.of(NOW.millis(), new byte[TransactionId.RANDOM_BYTES]);
@@ -28,7 +28,7 @@ class UncountedBranchesTest {
 
     private CoordinatorState state = CoordinatorState.empty();
     private final List<BranchSpec> aborted = new ArrayList<>();
-    private final UncountedBranches uncounted = new UncountedBranches(() -> state, (id, branch) -> aborted.add(branch));
+    private final FailedCallCleanup cleanup = new FailedCallCleanup(() -> state, (id, branch) -> aborted.add(branch));
 
     @BeforeEach
     void begin() {
@@ -37,8 +37,8 @@ class UncountedBranchesTest {
 
     @Test
     void decisionAbortsEachBranchThatItDoesNotListOnce() {
-        uncounted.add(ID, List.of(LISTED, LEFT));
-        uncounted.add(ID, List.of(LEFT));
+        cleanup.add(ID, List.of(LISTED, LEFT));
+        cleanup.add(ID, List.of(LEFT));
         apply(new Command.AbortIfExpired(ID));
         assertThat(aborted).isEmpty();
 
@@ -52,23 +52,23 @@ class UncountedBranchesTest {
     void reportAfterTheDecisionAbortsOnlyUnlistedBranches() {
         apply(COMMIT);
 
-        uncounted.add(ID, List.of(LISTED, LEFT));
+        cleanup.add(ID, List.of(LISTED, LEFT));
 
         assertThat(aborted).containsExactly(LEFT);
     }
 
     @Test
     void unknownTransactionGetsNoOrder() {
-        uncounted.add(ID, List.of(LEFT));
+        cleanup.add(ID, List.of(LEFT));
 
-        uncounted.onApplied(List.of(), CoordinatorState.empty());
+        cleanup.onApplied(List.of(), CoordinatorState.empty());
 
         assertThat(aborted).isEmpty();
     }
 
     private void apply(Command command) {
         state = Protocol.apply(state, command, NOW).state();
-        uncounted.onApplied(List.of(), state);
+        cleanup.onApplied(List.of(), state);
     }
 
     private static BranchSpec branch(String id) {
