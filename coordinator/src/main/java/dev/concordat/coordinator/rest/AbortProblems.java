@@ -81,23 +81,24 @@ final class AbortProblems {
         return switch (reason) {
             case VOTE_REFUSED -> refusalOf(aborted);
             case PARTICIPANT_UNREACHABLE ->
-                subject(AbortCauses.unreachableParticipant(aborted)) + " could not be reached for its vote";
-            case PREPARE_TIMEOUT -> subject(AbortCauses.silentParticipants(aborted)) + " gave no usable vote in time";
+                subject(AbortDescriptions.unreachableParticipant(aborted)) + " could not be reached for its vote";
+            case PREPARE_TIMEOUT ->
+                subject(AbortDescriptions.silentParticipants(aborted)) + " gave no usable vote in time";
             case DEADLINE_PASSED -> deadlineOf(aborted);
             case REQUESTED -> "An abort was requested earlier";
             case IN_DOUBT_INQUIRY -> "A participant timed out waiting for the commit";
-            case DEADLOCK -> "It was chosen as the victim of a " + AbortCauses.detailOf(aborted, reason);
+            case DEADLOCK -> "It was chosen as the victim of a " + AbortDescriptions.detailOf(aborted, reason);
         };
     }
 
     private static String deadlineOf(GlobalTransaction aborted) {
-        String detail = AbortCauses.detailOf(aborted, AbortReason.DEADLINE_PASSED);
+        String detail = AbortDescriptions.detailOf(aborted, AbortReason.DEADLINE_PASSED);
         return AbortPrefix.INITIATOR_SILENT.find(detail).orElse("Its deadline had passed");
     }
 
     /** Includes the cause, by which a client knows whether the work can be retried. A mismatch of receipts keeps its prefix. */
     private static String refusalOf(GlobalTransaction aborted) {
-        String refuser = subject(AbortCauses.refusingParticipants(aborted));
+        String refuser = subject(AbortDescriptions.refusingParticipants(aborted));
         return refusalText(aborted, AbortReason.VOTE_REFUSED)
                 .map(cause -> AbortPrefix.LOST_CALL.isAtStartOf(cause) ? cause : refuser + " refused (" + cause + ")")
                 .orElse(refuser + " refused");
@@ -105,7 +106,7 @@ final class AbortProblems {
 
     /** Returns the stored cause of a refusal; empty for another reason, and for a summary. */
     private static Optional<String> refusalText(GlobalTransaction aborted, AbortReason reason) {
-        return AbortPrefix.VOTE_REFUSED.parse(AbortCauses.detailOf(aborted, reason));
+        return AbortPrefix.VOTE_REFUSED.parse(AbortDescriptions.detailOf(aborted, reason));
     }
 
     private static String subject(String participants) {

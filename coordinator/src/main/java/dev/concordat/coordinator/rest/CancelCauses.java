@@ -22,7 +22,8 @@ final class CancelCauses {
                     transaction instanceof Active ? CancelCause.TURN_FAILED : CancelCause.STEP_FAILED, null);
         }
         CancelCause cause = CancelCause.ofAbort(
-                AbortCauses.detailOf(transaction, reason), transaction.header().operatorAbort() != null);
+                AbortDescriptions.detailOf(transaction, reason),
+                transaction.header().operatorAbort() != null);
         Branch listed = transaction.branches().find(branch);
         return listed != null && (participant == null || listed.participant().equals(participant))
                 ? cause

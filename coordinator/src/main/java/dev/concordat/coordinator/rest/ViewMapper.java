@@ -67,7 +67,7 @@ public final class ViewMapper {
                 transaction.status().wireName(),
                 transaction instanceof Decided decided ? decided.decision().wireName() : null,
                 reason == null ? null : reason.wireName(),
-                reason == null ? null : AbortCauses.sentence(transaction, reason),
+                reason == null ? null : AbortDescriptions.sentence(transaction, reason),
                 transaction.id().createdAt(),
                 instant(transaction.header().deadline()),
                 transaction instanceof Decided decided ? decided.decidedAt().instant() : null,

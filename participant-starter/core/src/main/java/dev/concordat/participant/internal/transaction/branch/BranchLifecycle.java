@@ -27,14 +27,14 @@ final class BranchLifecycle {
     private final @Nullable BranchId ownBranch;
     private final BranchIdGenerator idGenerator;
     private final Map<BranchId, RegisteredBranch> branches;
-    private final AbortCauses causes;
+    private final RollbackOnlyCauses causes;
     private final HeldBranches held;
 
     BranchLifecycle(
             @Nullable BranchId ownBranch,
             BranchIdGenerator idGenerator,
             Map<BranchId, RegisteredBranch> branches,
-            AbortCauses causes,
+            RollbackOnlyCauses causes,
             HeldBranches held) {
         this.ownBranch = ownBranch;
         this.idGenerator = idGenerator;

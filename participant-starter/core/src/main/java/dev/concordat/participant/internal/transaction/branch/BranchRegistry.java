@@ -33,7 +33,7 @@ public final class BranchRegistry {
     private final ParticipantName self;
     private final Map<BranchId, RegisteredBranch> branches = new LinkedHashMap<>();
     private final HeldBranches held = new HeldBranches();
-    private final AbortCauses causes = new AbortCauses();
+    private final RollbackOnlyCauses causes = new RollbackOnlyCauses();
     private final RolledBackWork rolledBackWork;
     private final BranchLifecycle lifecycle;
     private final LocalBranches localBranches;

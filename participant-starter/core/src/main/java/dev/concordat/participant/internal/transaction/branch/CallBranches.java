@@ -24,7 +24,7 @@ public final class CallBranches {
     private final BranchLifecycle lifecycle;
     private final Map<BranchId, RegisteredBranch> branches;
     private final HeldBranches held;
-    private final AbortCauses causes;
+    private final RollbackOnlyCauses causes;
     private final boolean toleratesLostCalls;
     private final List<BranchId> withUnnamedBranches = new ArrayList<>();
     private final Map<BranchId, String> unobservedWrites = new LinkedHashMap<>();
@@ -46,7 +46,7 @@ public final class CallBranches {
             BranchLifecycle lifecycle,
             Map<BranchId, RegisteredBranch> branches,
             HeldBranches held,
-            AbortCauses causes,
+            RollbackOnlyCauses causes,
             boolean toleratesLostCalls) {
         this.registry = registry;
         this.lifecycle = lifecycle;

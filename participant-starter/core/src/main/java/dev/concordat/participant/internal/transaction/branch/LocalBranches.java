@@ -27,7 +27,7 @@ public final class LocalBranches {
     private final BranchLifecycle lifecycle;
     private final HeldBranches held;
     private final RolledBackWork rolledBackWork;
-    private final AbortCauses causes;
+    private final RollbackOnlyCauses causes;
     private final Set<BranchId> joined = new LinkedHashSet<>();
     private boolean anyRefused;
     private int workCount;
@@ -41,7 +41,7 @@ public final class LocalBranches {
             BranchLifecycle lifecycle,
             HeldBranches held,
             RolledBackWork rolledBackWork,
-            AbortCauses causes) {
+            RollbackOnlyCauses causes) {
         this.registry = registry;
         this.self = self;
         this.branches = branches;

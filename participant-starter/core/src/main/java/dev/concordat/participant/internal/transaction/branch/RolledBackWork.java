@@ -63,7 +63,7 @@ final class RolledBackWork {
     }
 
     /** Adds a cause for each branch that has not ended and for each piece of missing work. */
-    void reportTo(AbortCauses causes) {
+    void reportTo(RollbackOnlyCauses causes) {
         branches.forEach((branch, state) -> {
             if (state instanceof Open) {
                 causes.add(AbortCode.STILL_OPEN, "branch " + branch + " had not ended when the transaction did");

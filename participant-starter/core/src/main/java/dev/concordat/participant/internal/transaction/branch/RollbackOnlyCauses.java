@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The reasons why one context's transaction cannot commit. The first of each kind is kept. Not thread-safe. */
-final class AbortCauses {
+final class RollbackOnlyCauses {
 
     private @Nullable AbortCause first;
     private @Nullable AbortCause global;

@@ -11,12 +11,12 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Derives the cause of an abort from its decision and its branches. */
-final class AbortCauses {
+/** Describes the cause of an abort, from its decision and its branches. */
+final class AbortDescriptions {
 
     private static final Pattern REFUSING_BRANCH = Pattern.compile("^branch \\S+ refused(: |$)");
 
-    private AbortCauses() {}
+    private AbortDescriptions() {}
 
     /** Returns one sentence for operators, which names the participant where the record does. */
     static String sentence(GlobalTransaction aborted, AbortReason reason) {
