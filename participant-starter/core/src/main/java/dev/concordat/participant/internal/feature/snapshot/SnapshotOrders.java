@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.feature.snapshot;
 import dev.concordat.participant.internal.coordinator.cluster.Cluster;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
+import dev.concordat.participant.internal.recovery.delivery.CutOrders;
 import dev.concordat.participant.internal.support.ExpiringCache;
 import dev.concordat.protocol.CutOrder;
 import dev.concordat.protocol.CutRequest;
@@ -18,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Executes the orders of cuts in a participant that has consented to them. Thread-safe. */
-public final class SnapshotOrders implements AutoCloseable {
+public final class SnapshotOrders implements CutOrders, AutoCloseable {
 
     /** Above the leader's limit of 16, because a release may arrive after the next order. */
     public static final int MAX_OPEN = 20;
@@ -50,6 +51,7 @@ public final class SnapshotOrders implements AutoCloseable {
     }
 
     /** Starts the background work, unless it is running. */
+    @Override
     public void start() {
         if (source != null && !started.getAndSet(true)) {
             work.repeat("release expired snapshots", INTERVAL, open::expire);
@@ -80,7 +82,7 @@ public final class SnapshotOrders implements AutoCloseable {
                 null);
     }
 
-    /** Executes an order of the cluster, and sends it the result. */
+    @Override
     public void execute(Cluster cluster, String action, CutOrder order) {
         if (action.equals(CutOrder.RELEASE)) {
             open.release(order);

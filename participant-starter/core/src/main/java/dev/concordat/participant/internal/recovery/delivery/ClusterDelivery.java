@@ -5,7 +5,6 @@ import dev.concordat.participant.internal.coordinator.client.CoordinatorClient;
 import dev.concordat.participant.internal.coordinator.client.LeaseReply.Kind;
 import dev.concordat.participant.internal.coordinator.client.PollClient;
 import dev.concordat.participant.internal.coordinator.cluster.Cluster;
-import dev.concordat.participant.internal.feature.snapshot.SnapshotOrders;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
 import dev.concordat.participant.internal.recovery.Lease;
 import dev.concordat.participant.internal.recovery.delivery.OrderDelivery.Settings;
@@ -40,7 +39,7 @@ final class ClusterDelivery {
 
     private final Settings settings;
     private final Lease lease;
-    private final @Nullable SnapshotOrders snapshots;
+    private final @Nullable CutOrders cuts;
     private final OrderExecutor executor;
     private final OrderPoller poller;
     private final ShutdownDrain drain;
@@ -59,15 +58,15 @@ final class ClusterDelivery {
             Cluster cluster,
             ResourceRouter resource,
             PhaseTwo phaseTwo,
-            @Nullable SnapshotOrders snapshots,
+            @Nullable CutOrders cuts,
             ObservationRegistry observations) {
         this.settings = settings;
         this.lease = lease;
-        this.snapshots = snapshots;
+        this.cuts = cuts;
         CoordinatorClient coordinators = cluster.client();
         this.executor = new OrderExecutor(phaseTwo, cluster.asOwner(true), settings.channel(), observations);
         PollClient polls = coordinators.polls();
-        if (snapshots != null) {
+        if (cuts != null) {
             polls.consentToSnapshots();
         }
         this.poller =
@@ -89,8 +88,8 @@ final class ClusterDelivery {
         if (!order.branches().isEmpty()) {
             return executor.execute(order);
         }
-        if (snapshots != null && order.cut() != null && cluster.id().equals(order.coordinator())) {
-            snapshots.execute(cluster, order.action(), order.cut());
+        if (cuts != null && order.cut() != null && cluster.id().equals(order.coordinator())) {
+            cuts.execute(cluster, order.action(), order.cut());
         }
         return List.of();
     }
@@ -133,8 +132,8 @@ final class ClusterDelivery {
         }
         firstRenewal.countDown();
         if (!stopped && polling) {
-            if (snapshots != null) {
-                snapshots.start();
+            if (cuts != null) {
+                cuts.start();
             }
             poller.start();
         }

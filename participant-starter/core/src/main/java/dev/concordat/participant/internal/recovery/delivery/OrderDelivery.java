@@ -3,7 +3,6 @@ package dev.concordat.participant.internal.recovery.delivery;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.coordinator.cluster.Cluster;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
-import dev.concordat.participant.internal.feature.snapshot.SnapshotOrders;
 import dev.concordat.participant.internal.recovery.Lease;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.initiator.OwnBranches;
@@ -58,12 +57,12 @@ public final class OrderDelivery {
             Function<Cluster, Lease> leases,
             ResourceRouter resource,
             PhaseTwo phaseTwo,
-            @Nullable SnapshotOrders snapshots,
+            @Nullable CutOrders cuts,
             ObservationRegistry observations) {
         this.settings = settings;
         this.clusters = clusters;
-        this.factory = cluster -> new ClusterDelivery(
-                settings, leases.apply(cluster), cluster, resource, phaseTwo, snapshots, observations);
+        this.factory = cluster ->
+                new ClusterDelivery(settings, leases.apply(cluster), cluster, resource, phaseTwo, cuts, observations);
         this.defaultDelivery = factory.apply(clusters.defaultCluster());
         byCluster.put(clusters.defaultCluster().id(), defaultDelivery);
     }
