@@ -253,11 +253,11 @@ public final class DataSourceRegistry implements DisposableBean {
     }
 
     /** Returns {@link #entries}, and the members for databases that this service may only read. */
-    List<DatabaseEntry> readableEntries() {
+    public List<DatabaseEntry> readableEntries() {
         return entries.readable();
     }
 
-    Databases databases() {
+    public Databases databases() {
         return databases;
     }
 

@@ -227,7 +227,7 @@ public final class JdbcSnapshotSource implements SnapshotSource {
             throw new SQLException("the instance is shutting down");
         }
         return pools.computeIfAbsent(entry, added -> added.connections()
-                .forSnapshots(added.source(), SnapshotOrders.MAX_OPEN, IDLE_CONNECTIONS, CONNECTION_TIMEOUT));
+                .separate("concordat-snapshots-" + added.source(), SnapshotOrders.MAX_OPEN, IDLE_CONNECTIONS, CONNECTION_TIMEOUT));
     }
 
     private synchronized void closePoolsExcept(List<DatabaseEntry> retained) {

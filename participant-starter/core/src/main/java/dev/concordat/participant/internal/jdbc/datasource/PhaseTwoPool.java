@@ -118,11 +118,9 @@ public final class PhaseTwoPool implements AutoCloseable {
         };
     }
 
-    /** Creates a separate pool for snapshots, so that long reads cannot take the connections of phase two. */
-    PhaseTwoPool forSnapshots(String source, int size, int idle, Duration timeout) {
-        return new PhaseTwoPool(
-                applicationDataSource,
-                new DedicatedPool.Settings("concordat-snapshots-" + source, size, idle, timeout));
+    /** Creates another pool of the same database, for long work that must not take the connections of phase two. */
+    public PhaseTwoPool separate(String name, int size, int idle, Duration timeout) {
+        return new PhaseTwoPool(applicationDataSource, new DedicatedPool.Settings(name, size, idle, timeout));
     }
 
     private Login nextLogin(ApplicationPool pool) {
@@ -175,7 +173,7 @@ public final class PhaseTwoPool implements AutoCloseable {
         return applicationDataSource;
     }
 
-    DataSource dataSource() {
+    public DataSource dataSource() {
         return dataSource;
     }
 
@@ -187,7 +185,7 @@ public final class PhaseTwoPool implements AutoCloseable {
     }
 
     /** Retires the pooled connections as they become idle. A DataSource that is shared with the application is left alone. */
-    void reconnect() {
+    public void reconnect() {
         for (DataSource connections : List.of(dataSource, status)) {
             if (connections instanceof DedicatedPool pool) {
                 pool.reconnect();
