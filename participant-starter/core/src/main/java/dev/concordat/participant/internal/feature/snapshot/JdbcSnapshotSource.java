@@ -1,10 +1,10 @@
-package dev.concordat.participant.internal.jdbc.datasource;
+package dev.concordat.participant.internal.feature.snapshot;
 
-import dev.concordat.participant.internal.feature.snapshot.ServerCopies;
-import dev.concordat.participant.internal.feature.snapshot.SnapshotOrders;
-import dev.concordat.participant.internal.feature.snapshot.SnapshotSource;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.SnapshotSession;
+import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
+import dev.concordat.participant.internal.jdbc.datasource.DatabaseEntry;
+import dev.concordat.participant.internal.jdbc.datasource.PhaseTwoPool;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.Dialects;
@@ -227,7 +227,11 @@ public final class JdbcSnapshotSource implements SnapshotSource {
             throw new SQLException("the instance is shutting down");
         }
         return pools.computeIfAbsent(entry, added -> added.connections()
-                .separate("concordat-snapshots-" + added.source(), SnapshotOrders.MAX_OPEN, IDLE_CONNECTIONS, CONNECTION_TIMEOUT));
+                .separate(
+                        "concordat-snapshots-" + added.source(),
+                        SnapshotOrders.MAX_OPEN,
+                        IDLE_CONNECTIONS,
+                        CONNECTION_TIMEOUT));
     }
 
     private synchronized void closePoolsExcept(List<DatabaseEntry> retained) {
