@@ -2,7 +2,7 @@ package dev.concordat.participant.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.internal.spring.report.Participation;
+import dev.concordat.participant.internal.spring.participation.Participation;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import dev.concordat.participant.propagation.OutgoingCalls;

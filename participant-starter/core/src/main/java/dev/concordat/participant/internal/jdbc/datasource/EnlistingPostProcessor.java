@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.jdbc.datasource;
 import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.connection.OutsideSnapshotGuard;
-import dev.concordat.participant.internal.spring.report.UnsupportedParts;
+import dev.concordat.participant.internal.spring.participation.UnsupportedParts;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.participant.internal.support.SpringMember;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
 import dev.concordat.participant.internal.jdbc.embedded.RefusingDataSource;
-import dev.concordat.participant.internal.spring.report.UnsupportedPart;
-import dev.concordat.participant.internal.spring.report.UnsupportedParts;
+import dev.concordat.participant.internal.spring.participation.UnsupportedPart;
+import dev.concordat.participant.internal.spring.participation.UnsupportedParts;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;

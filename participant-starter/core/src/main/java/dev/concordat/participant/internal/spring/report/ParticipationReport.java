@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.spring.report;
 
+import dev.concordat.participant.internal.spring.participation.Participation;
 import dev.concordat.participant.internal.spring.properties.DeadlockProperties;
 import dev.concordat.participant.internal.spring.properties.HeartbeatProperties;
 import dev.concordat.participant.internal.spring.properties.MissingTransactionalProperties;

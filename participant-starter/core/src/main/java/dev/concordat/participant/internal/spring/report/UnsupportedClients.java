@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.spring.report;
 
+import dev.concordat.participant.internal.spring.participation.Participation;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import dev.concordat.participant.internal.spring.participation.Participation;
 import dev.concordat.protocol.internal.BuildVersion;
 import java.time.Duration;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.concordat.participant.internal.spring.report;
+package dev.concordat.participant.internal.spring.participation;
 
 import dev.concordat.participant.internal.support.Supertypes;
 import java.lang.reflect.AnnotatedElement;

@@ -1,4 +1,4 @@
-package dev.concordat.participant.internal.spring.report;
+package dev.concordat.participant.internal.spring.participation;
 
 /**
  * Describes whether one bean of the application participates in global transactions.
@@ -22,7 +22,7 @@ public record Participation(String kind, String name, Status status, String reas
             this.label = label;
         }
 
-        String label() {
+        public String label() {
             return label;
         }
     }

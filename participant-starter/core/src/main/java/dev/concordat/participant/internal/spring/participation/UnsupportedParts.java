@@ -1,4 +1,4 @@
-package dev.concordat.participant.internal.spring.report;
+package dev.concordat.participant.internal.spring.participation;
 
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import java.util.List;
