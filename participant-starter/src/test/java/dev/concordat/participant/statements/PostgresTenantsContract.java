@@ -165,7 +165,7 @@ abstract class PostgresTenantsContract extends TenantsContract {
                                 add(on(other), "b");
                             }
                         }))))
-                .hasMessageContaining(SessionSettingsProperties.NAMES);
+                .hasMessageContaining(SessionSettingsCheck.NAMES);
     }
 
     @Test
@@ -179,7 +179,7 @@ abstract class PostgresTenantsContract extends TenantsContract {
         caller.call(() -> write("a"));
 
         assertThatThrownBy(() -> caller.call(() -> as(BLUE, () -> write("b"))))
-                .hasMessageContaining(SessionSettingsProperties.NAMES);
+                .hasMessageContaining(SessionSettingsCheck.NAMES);
     }
 
     @Test
@@ -194,10 +194,10 @@ abstract class PostgresTenantsContract extends TenantsContract {
         check(Mode.REJECT, Set.of(), new LazyConnectionDataSourceProxy(service.mainPool));
         check(Mode.REJECT, Set.of(), wrap(Way.SET, service.dataSource("main")));
         check(Mode.ALLOW, Set.of(), hiding);
-        assertThat(output).doesNotContain(SessionSettingsProperties.NAMES);
+        assertThat(output).doesNotContain(SessionSettingsCheck.NAMES);
         assertThatThrownBy(() -> check(Mode.REJECT, Set.of(), hiding))
                 .isInstanceOfSatisfying(InvalidSettingException.class, failure -> assertThat(failure.remedy())
-                        .contains(SessionSettingsProperties.NAMES + "=app.tenant"));
+                        .contains(SessionSettingsCheck.NAMES + "=app.tenant"));
         assertThatThrownBy(() -> check(Mode.REJECT, Set.of("app.misspelt"), hiding))
                 .isInstanceOf(InvalidSettingException.class);
 
@@ -208,6 +208,6 @@ abstract class PostgresTenantsContract extends TenantsContract {
     }
 
     private static void check(Mode mode, Set<String> declared, DataSource source) {
-        new SessionSettingsCheck(new SessionSettingsProperties(declared, mode)).check("source", source);
+        new SessionSettingsProperties(declared, mode).sourceCheck().accept("source", source);
     }
 }

@@ -42,8 +42,9 @@ class IdempotencyConfiguration {
         return new KeyDatabase(
                 beans,
                 identity.participant(),
-                idempotency,
-                purge,
+                idempotency.dataSource(),
+                idempotency.retentionPeriod(),
+                purge.participants(identity.participant()),
                 properties.participant().createsSchema());
     }
 

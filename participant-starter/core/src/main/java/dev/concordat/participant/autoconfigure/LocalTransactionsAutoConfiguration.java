@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.jdbc.datasource.DataSourceFinder;
 import dev.concordat.participant.internal.spring.annotation.AnnotationVerifier;
 import dev.concordat.participant.internal.spring.annotation.RequiresNewPostProcessor;
 import dev.concordat.participant.internal.spring.properties.IndependentPackagesProperties;
+import dev.concordat.participant.internal.spring.properties.MissingTransactionalProperties;
 import dev.concordat.participant.internal.spring.properties.RequiresNewProperties;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
 import dev.concordat.participant.internal.transaction.context.PersistenceContexts;
@@ -93,6 +94,9 @@ class LocalTransactionsAutoConfiguration {
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static AnnotationVerifier concordatAnnotationPlacement(
             ConfigurableListableBeanFactory beans, Environment environment) {
-        return new AnnotationVerifier(beans, environment);
+        return new AnnotationVerifier(
+                beans,
+                MissingTransactionalProperties.read(environment).missingTransactional()
+                        == MissingTransactionalProperties.Mode.REJECT);
     }
 }

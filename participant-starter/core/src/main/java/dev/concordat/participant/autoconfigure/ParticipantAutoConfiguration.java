@@ -16,7 +16,6 @@ import dev.concordat.participant.internal.jdbc.datasource.EnlistingPostProcessor
 import dev.concordat.participant.internal.jdbc.datasource.EnlistmentStatus;
 import dev.concordat.participant.internal.jdbc.datasource.Exclusions;
 import dev.concordat.participant.internal.jdbc.datasource.OnDataSourceCondition;
-import dev.concordat.participant.internal.jdbc.datasource.SessionSettingsCheck;
 import dev.concordat.participant.internal.jdbc.dialect.DurabilityPolicy;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
@@ -167,7 +166,7 @@ class ParticipantAutoConfiguration {
                 durability.unflushedCommits() == DurabilityProperties.Mode.ALLOW,
                 durability.asynchronousReplicas() == DurabilityProperties.Mode.ALLOW));
         dataSources.setFencePostponement(start::shouldPostponeFence);
-        dataSources.setSourceCheck(new SessionSettingsCheck(SessionSettingsProperties.read(environment))::check);
+        dataSources.setSourceCheck(SessionSettingsProperties.read(environment).sourceCheck());
         return dataSources;
     }
 

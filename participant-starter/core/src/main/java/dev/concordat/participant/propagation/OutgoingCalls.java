@@ -8,7 +8,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 
 /**
  * Assigns a branch to each outgoing call of a global transaction, for all kinds of clients. Pass the bean to the constructor
- * of a client's adapter, such as {@link PropagatingHttpClient}. Thread-safe.
+ * of a client's adapter, such as {@code PropagatingHttpClient}. Thread-safe.
  */
 public final class OutgoingCalls {
 

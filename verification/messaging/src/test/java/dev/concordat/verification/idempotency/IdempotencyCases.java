@@ -20,7 +20,6 @@ import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.participant.UnstorableResultException;
 import dev.concordat.participant.internal.feature.idempotency.KeyDatabase;
 import dev.concordat.participant.internal.spring.properties.IdempotencyProperties;
-import dev.concordat.participant.internal.spring.properties.PurgeProperties;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.test.ConcordatTest;
@@ -837,8 +836,9 @@ abstract class IdempotencyCases {
         KeyDatabase restarted = new KeyDatabase(
                 beans,
                 new ParticipantName("shop"),
-                beans.getBean(IdempotencyProperties.class),
-                new PurgeProperties(List.of()),
+                null,
+                beans.getBean(IdempotencyProperties.class).retentionPeriod(),
+                List.of(new ParticipantName("shop")),
                 false);
         try {
             restarted.afterSingletonsInstantiated();

@@ -1,17 +1,20 @@
 package dev.concordat.participant.internal.detection;
 
 import java.lang.StackWalker.StackFrame;
-import java.sql.Wrapper;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.springframework.util.ClassUtils;
 
 /** Finds the code that uses a JDBC object. Wrappers are recognized by their interfaces, because any library may add one. */
 final class JdbcCallers {
 
-    static final Class<?> ANY_OBJECT = Wrapper.class;
+    /** Like every library in this package, JDBC is known only by name. */
+    static final Class<?> ANY_OBJECT = ClassUtils.resolveClassName("java.sql.Wrapper", null);
+
+    static final Class<?> CONNECTION = ClassUtils.resolveClassName("java.sql.Connection", null);
 
     private static final int MAX_FRAMES = 64;
     private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);

@@ -1,7 +1,6 @@
 package dev.concordat.participant.internal.detection;
 
 import java.lang.reflect.InvocationHandler;
-import java.sql.Connection;
 import java.util.List;
 import java.util.Set;
 
@@ -38,7 +37,7 @@ final class StatementCreator {
 
     /** The nest of a connection includes its lambdas. */
     private static boolean isConnection(Class<?> type, Class<?> wrapper) {
-        return Connection.class.isAssignableFrom(type)
+        return JdbcCallers.CONNECTION.isAssignableFrom(type)
                 || type.getNestHost() == wrapper
                 || InvocationHandler.class.isAssignableFrom(type);
     }

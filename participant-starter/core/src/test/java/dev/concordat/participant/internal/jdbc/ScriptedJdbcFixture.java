@@ -20,7 +20,6 @@ import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
 import dev.concordat.participant.internal.transaction.context.TransactionRules;
 import dev.concordat.participant.internal.transaction.context.WaitReporter;
 import dev.concordat.participant.testapp.ScriptedDatabase;
-import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
@@ -64,7 +63,7 @@ public final class ScriptedJdbcFixture implements AutoCloseable {
     private BranchScope.Binding binding;
 
     public ScriptedJdbcFixture() throws SQLException {
-        this(TestDefaults.allowedWrites());
+        this(JdbcDefaults.allowedWrites());
     }
 
     public ScriptedJdbcFixture(OutsideWrites outside) throws SQLException {

@@ -86,7 +86,7 @@ class LostPrepareResponseIT {
                 () -> new BranchSettings(OWNER, Duration.ofSeconds(1), WaitReporter.NONE),
                 () -> databases,
                 () -> callbacks,
-                TestDefaults::allowedWrites,
+                JdbcDefaults::allowedWrites,
                 IndependentPackages.DEFAULTS);
         EnlistingDataSource enlisting = new EnlistingDataSource(
                 new DelegatingDataSource(plain) {

@@ -23,7 +23,6 @@ import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
 import dev.concordat.participant.internal.transaction.context.WaitReporter;
 import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
-import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.verification.support.Database;
 import java.sql.SQLException;
@@ -106,7 +105,7 @@ final class XaFixture implements AutoCloseable {
                 () -> settings,
                 () -> databases,
                 () -> callbacks,
-                TestDefaults::allowedWrites,
+                JdbcDefaults::allowedWrites,
                 IndependentPackages.DEFAULTS);
         this.dataSource = new EnlistingDataSource(pool, enlistment);
         this.jdbc = new JdbcTemplate(dataSource);

@@ -11,8 +11,6 @@ import dev.concordat.participant.internal.jdbc.purge.PurgeSource;
 import dev.concordat.participant.internal.jdbc.table.FeatureTables;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
 import dev.concordat.participant.internal.spring.annotation.GlobalTransactionalAdvisor;
-import dev.concordat.participant.internal.spring.properties.IdempotencyProperties;
-import dev.concordat.participant.internal.spring.properties.PurgeProperties;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.participant.internal.spring.settings.TrainingRun;
 import dev.concordat.participant.internal.support.DaemonThreads;
@@ -60,18 +58,26 @@ public final class KeyDatabase implements SmartInitializingSingleton, Disposable
     private volatile List<Purge<?>> purges = List.of();
     private volatile @Nullable ReservePool reserve;
 
-    /** {@code mayCreate} is whether the starter may create tables. */
+    /**
+     * Creates an instance.
+     *
+     * @param dataSourceName null for the only or primary DataSource
+     * @param retention empty to keep all keys
+     * @param purged the participants whose keys expire here
+     * @param mayCreate whether the starter may create tables
+     */
     public KeyDatabase(
             ConfigurableListableBeanFactory beans,
             ParticipantName participant,
-            IdempotencyProperties properties,
-            PurgeProperties purge,
+            @Nullable String dataSourceName,
+            Optional<Duration> retention,
+            List<ParticipantName> purged,
             boolean mayCreate) {
         this.beans = beans;
         this.participant = participant;
-        this.purged = purge.participants(participant);
-        this.dataSourceName = properties.dataSource();
-        this.retention = properties.retentionPeriod();
+        this.purged = purged;
+        this.dataSourceName = dataSourceName;
+        this.retention = retention;
         this.mayCreate = mayCreate;
     }
 

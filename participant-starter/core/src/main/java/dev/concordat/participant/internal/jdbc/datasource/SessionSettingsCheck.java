@@ -2,8 +2,6 @@ package dev.concordat.participant.internal.jdbc.datasource;
 
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.dialect.Dialects;
-import dev.concordat.participant.internal.spring.properties.SessionSettingsProperties;
-import dev.concordat.participant.internal.spring.properties.SessionSettingsProperties.Mode;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -20,26 +18,26 @@ import org.slf4j.LoggerFactory;
  */
 public final class SessionSettingsCheck {
 
+    public static final String NAMES = "concordat.participant.session-settings";
+    public static final String MODE = "concordat.participant.undeclared-session-settings";
+
     private static final Logger LOG = LoggerFactory.getLogger(SessionSettingsCheck.class);
 
-    private final SessionSettingsProperties properties;
+    private final Set<String> declared;
 
-    public SessionSettingsCheck(SessionSettingsProperties properties) {
-        this.properties = properties;
+    public SessionSettingsCheck(Set<String> declared) {
+        this.declared = declared;
     }
 
     /** Checks a participating DataSource, after the migrations. */
     public void check(String name, DataSource dataSource) {
-        if (properties.undeclaredSessionSettings() != Mode.REJECT) {
-            return;
-        }
         boolean wrapped = DataSourceChain.hasCustomWrapper(dataSource);
         if (!wrapped && !DataSourceChain.hasAspect(dataSource)) {
             return;
         }
         DataSourceChain.leaves(name, dataSource).forEach((source, leaf) -> {
             Set<String> used = settingsOfPolicies(source, leaf);
-            if (!used.isEmpty() && Collections.disjoint(used, properties.sessionSettings())) {
+            if (!used.isEmpty() && Collections.disjoint(used, declared)) {
                 throw rejection(source, String.join(",", new TreeSet<>(used)), wrapped);
             }
         });
@@ -56,8 +54,7 @@ public final class SessionSettingsCheck {
                             .readByPolicies(connection);
         } catch (SQLException | RuntimeException e) {
             LOG.warn(
-                    "Could not check whether a wrapping DataSource needs " + SessionSettingsProperties.NAMES
-                            + ", dataSource={}, problem={}",
+                    "Could not check whether a wrapping DataSource needs " + NAMES + ", dataSource={}, problem={}",
                     source,
                     e.toString());
             return Set.of();
@@ -68,9 +65,9 @@ public final class SessionSettingsCheck {
     private static InvalidSettingException rejection(String source, String settings, boolean wrapped) {
         String code = wrapped ? "wrapper" : "aspect";
         String finding = wrapped ? "wraps a pool that is not a bean" : "is behind an aspect";
-        String remedy = "Set " + SessionSettingsProperties.NAMES + "=" + settings
+        String remedy = "Set " + NAMES + "=" + settings
                 + ", keeping the names that identify a tenant" + (wrapped ? ", or make the pool a bean." : ".")
-                + " If the " + code + " sets none of them, set " + SessionSettingsProperties.MODE + "=allow.";
+                + " If the " + code + " sets none of them, set " + MODE + "=allow.";
         return new InvalidSettingException(
                 "The DataSource '" + source + "' " + finding + ", and the row-level security of its database reads "
                         + settings + ". The starter cannot see what the " + code

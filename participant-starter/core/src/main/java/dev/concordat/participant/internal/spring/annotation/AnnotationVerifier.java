@@ -15,7 +15,6 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.AnnotationUtils;
-import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -34,8 +33,8 @@ public final class AnnotationVerifier implements BeanPostProcessor, SmartInitial
     private final Set<Class<?>> verified = ConcurrentHashMap.newKeySet();
     private volatile boolean started;
 
-    public AnnotationVerifier(ConfigurableListableBeanFactory beans, Environment environment) {
-        this.localTransactions = new LocalTransactionCheck(beans, environment);
+    public AnnotationVerifier(ConfigurableListableBeanFactory beans, boolean rejectsMissingTransactional) {
+        this.localTransactions = new LocalTransactionCheck(beans, rejectsMissingTransactional);
         this.beans = beans;
     }
 

@@ -2,8 +2,6 @@ package dev.concordat.participant.internal.spring.annotation;
 
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.Prepare;
-import dev.concordat.participant.internal.spring.properties.MissingTransactionalProperties;
-import dev.concordat.participant.internal.spring.properties.MissingTransactionalProperties.Mode;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.participant.internal.transaction.demarcation.ApplicationRules;
 import dev.concordat.participant.internal.transaction.demarcation.OptionRules;
@@ -17,7 +15,6 @@ import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.annotation.MergedAnnotations;
-import org.springframework.core.env.Environment;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.interceptor.RollbackRuleAttribute;
@@ -43,13 +40,13 @@ final class LocalTransactionCheck {
 
     private final ListableBeanFactory beans;
     private final ApplicationRules localRules;
-    private final Mode mode;
+    private final boolean rejects;
 
-    LocalTransactionCheck(ListableBeanFactory beans, Environment environment) {
+    LocalTransactionCheck(ListableBeanFactory beans, boolean rejects) {
         this.beans = beans;
         this.localRules = new ApplicationRules(() ->
                 beans.getBeanProvider(TransactionAttributeSource.class).stream().toList());
-        this.mode = MissingTransactionalProperties.read(environment).missingTransactional();
+        this.rejects = rejects;
     }
 
     /** Returns the problem for {@link #report} if the method would lose JPA changes. */
@@ -59,7 +56,7 @@ final class LocalTransactionCheck {
         }
         String location = ClassUtils.getQualifiedMethodName(method, type);
         List<TransactionAttribute> local = localRules.find(method, type);
-        if (mode == Mode.ALLOW
+        if (!rejects
                 || !isConversation(global)
                 || isDeliberate(method)
                 || local.stream().anyMatch(LocalTransactionCheck::isWritable)

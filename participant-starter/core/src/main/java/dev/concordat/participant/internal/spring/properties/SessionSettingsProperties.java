@@ -1,10 +1,16 @@
 package dev.concordat.participant.internal.spring.properties;
 
+import static dev.concordat.participant.internal.jdbc.datasource.SessionSettingsCheck.MODE;
+import static dev.concordat.participant.internal.jdbc.datasource.SessionSettingsCheck.NAMES;
+
+import dev.concordat.participant.internal.jdbc.datasource.SessionSettingsCheck;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import javax.sql.DataSource;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -24,9 +30,6 @@ import org.springframework.core.env.Environment;
 public record SessionSettingsProperties(
         @DefaultValue Set<String> sessionSettings,
         @DefaultValue("reject") Mode undeclaredSessionSettings) {
-
-    public static final String NAMES = "concordat.participant.session-settings";
-    public static final String MODE = "concordat.participant.undeclared-session-settings";
 
     private static final Pattern NAME = Pattern.compile("@[\\w.$]+|[a-z_][\\w$]*(?:\\.[a-z_][\\w$]*)+");
 
@@ -48,6 +51,13 @@ public record SessionSettingsProperties(
                         .collect(Collectors.toUnmodifiableSet());
         return new SessionSettingsProperties(
                 names, Binder.get(environment).bind(MODE, Mode.class).orElseGet(() -> Mode.REJECT));
+    }
+
+    /** Returns the startup check of a DataSource and its name. */
+    public BiConsumer<String, DataSource> sourceCheck() {
+        return undeclaredSessionSettings == Mode.REJECT
+                ? new SessionSettingsCheck(sessionSettings)::check
+                : (name, source) -> {};
     }
 
     private static String normalize(String given) {

@@ -8,9 +8,7 @@ import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.internal.coordinator.request.CommitReply;
 import dev.concordat.participant.internal.coordinator.request.RequestResult;
-import dev.concordat.participant.internal.feature.saga.SagaClient;
 import dev.concordat.participant.internal.spring.settings.ClientBundle;
-import dev.concordat.protocol.internal.json.JsonValue;
 import dev.concordat.verification.support.TestCa;
 import dev.concordat.verification.support.TlsIdentity;
 import java.io.DataInputStream;
@@ -70,8 +68,6 @@ class ConnectionSettingsTest {
             assertThat(CommitReply.of(result, ResponseBodies::decision))
                     .isInstanceOfSatisfying(CommitReply.NothingDecided.class, reply -> assertThat(reply.reason())
                             .isEqualTo("tls-failure"));
-            assertThat(new SagaClient.Reply(0, false, JsonValue.MISSING, result.toString()).abortReason())
-                    .isEqualTo("tls-failure");
         }
     }
 

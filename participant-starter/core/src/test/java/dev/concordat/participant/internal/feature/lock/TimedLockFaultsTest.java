@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.participant.internal.adapter.integration.IntegrationLockRegistry;
 import dev.concordat.participant.internal.coordinator.client.CoordinatorClient;
 import dev.concordat.participant.internal.coordinator.client.CoordinatorSettings;
 import dev.concordat.participant.internal.coordinator.client.NodeSource;
@@ -21,11 +20,9 @@ import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.json.Json;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.Lock;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -151,19 +148,5 @@ class TimedLockFaultsTest {
 
     private static Response problem(int status, String slug) {
         return new Response(status, "{\"type\":\"urn:concordat:problem:" + slug + "\"}");
-    }
-
-    @Test
-    void reentryAndUnlockFailIfRenewalsFailedForLongerThanTheTtl() {
-        first.respondWith(request -> request.body().contains("token")
-                ? new Response(403, "{\"type\":\"urn:concordat:problem:forbidden\"}")
-                : GRANTED);
-        try (IntegrationLockRegistry registry = new IntegrationLockRegistry(locks, Duration.ofMillis(90))) {
-            Lock lock = registry.obtain("job");
-            assertThat(lock.tryLock()).isTrue();
-            await().pollInSameThread().until(() -> !lock.tryLock());
-
-            assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class);
-        }
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.BranchRefusedException;
-import dev.concordat.participant.internal.adapter.micrometer.ConversationMeters;
 import dev.concordat.participant.internal.jdbc.ConversationFixture;
 import dev.concordat.participant.internal.jdbc.conversation.HeldAdmission.Place;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
@@ -16,7 +15,6 @@ import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +39,6 @@ class HeldAdmissionTest {
     private static final Executor THREADS = task -> new Thread(task).start();
 
     private HeldAdmission admission = new HeldAdmission("i-1", HeldLimits.of(10, null, 200));
-    private final ConversationMeters meters = new ConversationMeters(() -> List.of(admission));
     private int transactions;
 
     @AfterEach
@@ -197,28 +194,16 @@ class HeldAdmissionTest {
     }
 
     @Test
-    void expiredWaitAndFullQueueAreTransientAndCounted() {
+    void expiredWaitAndFullQueueAreTransient() {
         admission = new HeldAdmission("i-1", HeldLimits.fixed(1, 2));
-        SimpleMeterRegistry registry = new SimpleMeterRegistry();
-        meters.bindTo(registry);
         Place only = fill(0).get(0);
 
         assertOverloaded(ConversationFixture.initiator(nextId(), Duration.ofMillis(20)), "has waited");
         CompletableFuture<Place> waiting = enqueue(scope(0));
         assertOverloaded(scope(0), "1 more are waiting");
 
-        assertThat(registry.get("concordat.conversations.waiting").gauge().value())
-                .isOne();
         only.close();
-        waiting.join();
-        assertThat(registry.get("concordat.conversations.open").gauge().value()).isOne();
-        assertThat(registry.get("concordat.conversation.waits").functionCounters())
-                .hasSize(3)
-                .allMatch(counter -> counter.count() == 1);
-        assertThat(registry.get("concordat.conversation.wait.time")
-                        .functionCounter()
-                        .count())
-                .isPositive();
+        assertThat(waiting).succeedsWithin(LONG);
     }
 
     @Test

@@ -330,7 +330,7 @@ class DataSourceRegistryTest {
                 () -> new BranchSettings(OWNER, Duration.ofSeconds(1), WaitReporter.NONE),
                 () -> databases,
                 JdbcDefaults::callbacks,
-                TestDefaults::allowedWrites,
+                JdbcDefaults::allowedWrites,
                 IndependentPackages.DEFAULTS);
         BranchScope scope = TestDefaults.scope(
                 TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]),

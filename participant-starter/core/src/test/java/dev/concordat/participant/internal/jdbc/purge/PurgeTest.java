@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.concordat.participant.internal.adapter.micrometer.PurgeMeters;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -128,25 +126,22 @@ class PurgeTest {
     }
 
     @Test
-    void metersShowTheRowsThatAStalledPurgeLeavesUntilItRecovers() {
-        MeterRegistry meters = new SimpleMeterRegistry();
-        PurgeSource source = () -> List.of(purge);
-        new PurgeMeters(() -> List.of(source)).bindTo(meters);
+    void backlogShowsTheRowsThatAStalledPurgeLeavesUntilItRecovers() {
         LongStream.range(0, 3_000).forEach(n -> own.add(FIRST_FOREIGN + n));
-        assertThat(gauge(meters, "oldest.age")).isNaN();
+        assertThat(purge.backlog()).isNull();
 
         forgotten = row -> {
             throw new IllegalStateException("no coordinator responded");
         };
         run(Duration.ofSeconds(3), 0);
         now += Duration.ofHours(1).toMillis();
-        assertThat(gauge(meters, "oldest.age")).isCloseTo((now - FIRST_FOREIGN) / 1000.0, within(1.0));
-        assertThat(gauge(meters, "overdue")).isEqualTo(Purge.READ_BATCH);
+        assertThat(backlog().oldest().toMillis()).isCloseTo(now - FIRST_FOREIGN, within(1_000L));
+        assertThat(backlog().overdue()).isEqualTo(Purge.READ_BATCH);
 
         forgotten = row -> true;
         run(Duration.ofSeconds(3), 0);
-        assertThat(gauge(meters, "oldest.age")).isZero();
-        assertThat(gauge(meters, "overdue")).isZero();
+        assertThat(backlog().oldest()).isZero();
+        assertThat(backlog().overdue()).isZero();
     }
 
     @Test
@@ -167,10 +162,7 @@ class PurgeTest {
         assertThat(own).isEmpty();
     }
 
-    private static double gauge(MeterRegistry meters, String name) {
-        return meters.get("concordat.purge." + name)
-                .tag("table", "concordat_fence")
-                .gauge()
-                .value();
+    private Purge.Backlog backlog() {
+        return Objects.requireNonNull(purge.backlog());
     }
 }

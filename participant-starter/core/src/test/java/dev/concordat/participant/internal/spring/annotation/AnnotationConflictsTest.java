@@ -13,7 +13,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
-import org.springframework.core.env.StandardEnvironment;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody;
 import reactor.core.publisher.Flux;
@@ -220,6 +219,6 @@ class AnnotationConflictsTest {
     private static void start(Class<?> lazyBean) {
         DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
         beans.registerBeanDefinition("bean", new RootBeanDefinition(lazyBean));
-        new AnnotationVerifier(beans, new StandardEnvironment()).afterSingletonsInstantiated();
+        new AnnotationVerifier(beans, true).afterSingletonsInstantiated();
     }
 }

@@ -26,8 +26,7 @@ class AnnotationPlacementTest {
     private final ApplicationContextRunner application = new ApplicationContextRunner()
             .withInitializer(context -> ((GenericApplicationContext) context)
                     .registerBean(
-                            AnnotationVerifier.class,
-                            () -> new AnnotationVerifier(context.getBeanFactory(), context.getEnvironment())));
+                            AnnotationVerifier.class, () -> new AnnotationVerifier(context.getBeanFactory(), true)));
 
     static class FinalMethod {
         @GlobalTransactional

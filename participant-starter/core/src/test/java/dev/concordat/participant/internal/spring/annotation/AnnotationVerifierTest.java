@@ -146,9 +146,7 @@ class AnnotationVerifierTest {
 
     private static AnnotationConfigApplicationContext start(Class<?> bean) {
         var context = new AnnotationConfigApplicationContext();
-        context.registerBean(
-                AnnotationVerifier.class,
-                () -> new AnnotationVerifier(context.getBeanFactory(), context.getEnvironment()));
+        context.registerBean(AnnotationVerifier.class, () -> new AnnotationVerifier(context.getBeanFactory(), true));
         context.register(bean);
         context.refresh();
         return context;

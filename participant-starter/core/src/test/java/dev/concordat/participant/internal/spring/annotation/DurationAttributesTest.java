@@ -58,7 +58,7 @@ class DurationAttributesTest {
                 strict ? environment::resolveRequiredPlaceholders : environment::resolvePlaceholders);
         beans.registerBeanDefinition("bean", new RootBeanDefinition(Configured.class));
 
-        assertThatThrownBy(new AnnotationVerifier(beans, environment)::afterSingletonsInstantiated)
+        assertThatThrownBy(new AnnotationVerifier(beans, true)::afterSingletonsInstantiated)
                 .hasMessageContainingAll("Configured.approve", problem);
     }
 

@@ -24,7 +24,7 @@ import org.springframework.transaction.annotation.Transactional;
 
 class LocalTransactionCheckTest {
 
-    private static final String MODE = "concordat.participant.missing-transactional=";
+    private static final String ALLOW = "allow";
 
     private final ApplicationContextRunner withoutJpa =
             new ApplicationContextRunner().withUserConfiguration(Wiring.class);
@@ -35,7 +35,7 @@ class LocalTransactionCheckTest {
     static class Wiring {
         @Bean
         static AnnotationVerifier verifier(ConfigurableListableBeanFactory beans, Environment environment) {
-            return new AnnotationVerifier(beans, environment);
+            return new AnnotationVerifier(beans, !environment.containsProperty(ALLOW));
         }
     }
 
@@ -199,8 +199,8 @@ class LocalTransactionCheckTest {
 
     @Test
     void reportsNothingIfAllowedOrWithoutJpa() {
-        assertStarts(withJpa.withPropertyValues(MODE + "allow").withBean(OnlyGlobal.class));
-        assertStarts(withoutJpa.withPropertyValues(MODE + "reject").withBean(OnlyGlobal.class));
+        assertStarts(withJpa.withPropertyValues(ALLOW).withBean(OnlyGlobal.class));
+        assertStarts(withoutJpa.withBean(OnlyGlobal.class));
     }
 
     @Test
@@ -215,12 +215,6 @@ class LocalTransactionCheckTest {
             assertThat(context.getBean("correct")).isInstanceOf(Overriding.class);
             assertThatThrownBy(() -> context.getBean("wrong")).rootCause().hasMessageContaining("ReadOnlyClass.pay");
         });
-    }
-
-    @Test
-    void unknownModeStopsTheStart() {
-        withJpa.withPropertyValues(MODE + "refuse")
-                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("missing-transactional"));
     }
 
     @Test
