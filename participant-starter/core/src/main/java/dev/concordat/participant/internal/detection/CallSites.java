@@ -126,13 +126,13 @@ public final class CallSites {
         return frame.getFileName() != null && frame.getLineNumber() > 0;
     }
 
+    /** The starter's tests share its packages, and stand for applications. */
     static boolean isStarterClass(Class<?> type) {
-        if (!type.getName().startsWith("dev.concordat.")) {
+        if (!type.getName().startsWith("dev.concordat.participant.")) {
             return false;
         }
         CodeSource source = type.getProtectionDomain().getCodeSource();
-        CodeSource starter = CallSites.class.getProtectionDomain().getCodeSource();
-        return source != null && starter != null && starter.getLocation().equals(source.getLocation());
+        return source == null || !String.valueOf(source.getLocation()).endsWith("/test-classes/");
     }
 
     private static String format(StackFrame frame) {
