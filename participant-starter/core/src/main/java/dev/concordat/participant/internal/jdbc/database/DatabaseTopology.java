@@ -1,8 +1,12 @@
 package dev.concordat.participant.internal.jdbc.database;
 
+import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Classifies the databases of a service that are physical copies of each other. A standby whose primary also participates is a
@@ -64,5 +68,44 @@ record DatabaseTopology(List<ParticipatingDatabase> all) {
                         .isPresent())
                 .filter(database -> !isReplica(database))
                 .toList();
+    }
+
+    /**
+     * Selects one entry per database. Of several roles in one database, it prefers the one that holds the branch, and
+     * then the prepared transaction's owner.
+     */
+    static List<ParticipatingDatabase> onePerDatabase(List<ParticipatingDatabase> entries, BranchKey key) {
+        if (entries.size() == 1) {
+            return entries;
+        }
+        Map<Object, List<ParticipatingDatabase>> byDatabase = new LinkedHashMap<>();
+        entries.forEach(database -> byDatabase
+                .computeIfAbsent(Databases.identityKey(database), unused -> new ArrayList<>())
+                .add(database));
+        return byDatabase.values().stream()
+                .map(roles -> roles.size() == 1 ? roles.get(0) : owner(roles, key))
+                .toList();
+    }
+
+    private static ParticipatingDatabase owner(List<ParticipatingDatabase> roles, BranchKey key) {
+        for (ParticipatingDatabase candidate : roles) {
+            if (candidate.resource().isHeld(key)) {
+                return candidate;
+            }
+        }
+        for (ParticipatingDatabase candidate : roles) {
+            try {
+                String owner = candidate.resource().ownerOf(key).orElse(null);
+                return roles.stream()
+                        .filter(database -> database.metadata()
+                                .filter(metadata -> metadata.role().equals(owner))
+                                .isPresent())
+                        .findFirst()
+                        .orElse(candidate);
+            } catch (RuntimeException e) {
+                candidate.markUnreachable(e);
+            }
+        }
+        return roles.get(0);
     }
 }

@@ -27,7 +27,7 @@ public final class Databases {
     private final DatabaseTopology topology = new DatabaseTopology(all);
     private final Set<String> pendingSources = ConcurrentHashMap.newKeySet();
     private final DefaultResource resource =
-            new DatabaseRouter(all, topology, () -> !pendingSources.isEmpty(), this::expectsAdditions);
+            new CompositeJdbcResource(all, topology, () -> !pendingSources.isEmpty(), this::expectsAdditions);
     private final Map<String, SnapshotSession> snapshots = new ConcurrentHashMap<>();
     private volatile boolean expectsAdditions;
     private volatile Runnable loginRefresher = () -> {};

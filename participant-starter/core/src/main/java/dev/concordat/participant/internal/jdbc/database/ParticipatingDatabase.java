@@ -230,9 +230,12 @@ public final class ParticipatingDatabase {
                 && cached.role().equals(session.role());
     }
 
-    /** Marks the database unreachable; returns false if it already was. */
-    boolean markUnreachable() {
-        return unreachable.compareAndSet(false, true);
+    /** Marks the database unreachable, and logs a warning once per outage. */
+    void markUnreachable(RuntimeException cause) {
+        if (unreachable.compareAndSet(false, true)) {
+            LOG.warn("A database is unreachable, dataSource={}, problem={}", source, cause.toString());
+        }
+        LOG.debug("A database is unreachable, dataSource={}", source, cause);
     }
 
     /** Marks the database reachable. */
