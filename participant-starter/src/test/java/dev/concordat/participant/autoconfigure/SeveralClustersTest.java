@@ -20,7 +20,7 @@ import dev.concordat.participant.internal.transaction.demarcation.TransactionFea
 import dev.concordat.participant.internal.transaction.incoming.EarlierExecutions;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCalls;
 import dev.concordat.participant.internal.transaction.incoming.Withdrawal;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
+import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.participant.testapp.TestDefaults;
@@ -232,12 +232,12 @@ class SeveralClustersTest {
 
     /** Returns the recovery of one expired branch of each cluster, whose branch id is the cluster's id. */
     private static ClusterRecovery recovery(ApplicationContext context, String... clusters) {
-        ResourceRouter resource = mock();
-        when(resource.inDoubt())
+        ResourceRegistry resources = mock();
+        when(resources.inDoubt())
                 .thenReturn(Stream.of(clusters)
                         .map(id -> new PreparedBranch(new BranchKey(ID, new BranchId(id), id), LIMIT, Duration.ZERO))
                         .toList());
-        return new ClusterRecovery(SHOP, resource, context.getBean(Clusters.class), mock(), Duration.ZERO);
+        return new ClusterRecovery(SHOP, resources, context.getBean(Clusters.class), mock(), Duration.ZERO);
     }
 
     private static List<String> inquiries(StubCoordinator cluster) {

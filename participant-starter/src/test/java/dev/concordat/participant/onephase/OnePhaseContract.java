@@ -16,7 +16,8 @@ import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
+import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
+import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
 import dev.concordat.participant.testapp.Letter;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.BranchesHeader;
@@ -104,8 +105,10 @@ abstract class OnePhaseContract {
 
     @AfterAll
     void stop() throws IOException {
-        ResourceRouter router = context.getBean(ResourceRouter.class);
-        router.inDoubt().forEach(prepared -> router.execute(Order.ABORT, prepared.branch()));
+        PhaseTwo phaseTwo = context.getBean(PhaseTwo.class);
+        context.getBean(ResourceRegistry.class)
+                .inDoubt()
+                .forEach(prepared -> phaseTwo.executeNow(Order.ABORT, prepared.branch()));
         context.close();
         link.close();
         coordinator.close();

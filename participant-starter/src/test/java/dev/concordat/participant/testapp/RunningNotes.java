@@ -1,7 +1,8 @@
 package dev.concordat.participant.testapp;
 
 import dev.concordat.participant.internal.transaction.branch.Order;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
+import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
+import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import dev.concordat.verification.support.WarmContexts;
@@ -183,8 +184,8 @@ public final class RunningNotes implements AutoCloseable {
 
     /** Aborts the branches that got no decision, whose locks would block {@link #clear} until their deadline. */
     public void abortUnfinished() {
-        ResourceRouter router = bean(ResourceRouter.class);
-        router.inDoubt().forEach(open -> router.execute(Order.ABORT, open.branch()));
+        PhaseTwo phaseTwo = bean(PhaseTwo.class);
+        bean(ResourceRegistry.class).inDoubt().forEach(open -> phaseTwo.executeNow(Order.ABORT, open.branch()));
     }
 
     /** Empties the tables and removes the prepared transactions. */

@@ -24,7 +24,6 @@ import dev.concordat.participant.internal.transaction.incoming.CallerConnections
 import dev.concordat.participant.internal.transaction.initiator.OwnBranches;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
 import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -72,13 +71,13 @@ class DeliveryConfiguration {
     @Bean
     ClusterRecovery concordatClusterRecovery(
             Identity identity,
-            ResourceRouter resource,
+            ResourceRegistry resources,
             Clusters clusters,
             PhaseTwo phaseTwo,
             ConcordatProperties properties) {
         return new ClusterRecovery(
                 identity.participant(),
-                resource,
+                resources,
                 clusters,
                 phaseTwo,
                 properties.recovery().grace());
@@ -90,7 +89,7 @@ class DeliveryConfiguration {
             CoordinatorServiceProperties service,
             LocalDatabases databases,
             CoordinatorContact contact,
-            ResourceRouter resource,
+            ResourceRegistry resources,
             PhaseTwo phaseTwo,
             LeaseTerms terms,
             Clusters clusters,
@@ -135,7 +134,7 @@ class DeliveryConfiguration {
                                 settings.names(),
                                 terms,
                                 System::nanoTime),
-                        resource,
+                        resources,
                         phaseTwo,
                         orders,
                         registry),

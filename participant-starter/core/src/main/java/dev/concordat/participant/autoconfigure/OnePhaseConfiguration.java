@@ -6,7 +6,7 @@ import dev.concordat.participant.internal.spring.annotation.GlobalTransactionalA
 import dev.concordat.participant.internal.spring.properties.FenceProperties;
 import dev.concordat.participant.internal.spring.properties.OnePhaseProperties;
 import dev.concordat.participant.internal.transaction.context.OnePhaseCommit;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
+import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -25,16 +25,16 @@ class OnePhaseConfiguration {
             OnePhaseProperties onePhase,
             ConcordatProperties properties,
             FenceProperties fence,
-            ObjectProvider<ResourceRouter> routers) {
+            ObjectProvider<ResourceRegistry> resources) {
         if (!onePhase.onePhaseCommit()) {
             return OnePhaseCommits.disabled();
         }
-        SingletonSupplier<ResourceRouter> router = SingletonSupplier.of(routers::getObject);
+        SingletonSupplier<ResourceRegistry> registry = SingletonSupplier.of(resources::getObject);
         return new OnePhaseCommits(
                 new OnePhaseCommit.Timeouts(
                         properties.coordinator().decisionBudget(),
                         fence.retention().orElse(null)),
-                (branch, committed) -> router.obtain().notifyListeners(branch, committed));
+                (branch, committed) -> registry.obtain().notifyListeners(branch, committed));
     }
 
     @Bean

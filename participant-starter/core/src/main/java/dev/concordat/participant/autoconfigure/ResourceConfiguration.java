@@ -14,7 +14,6 @@ import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import dev.concordat.participant.internal.transaction.resource.DefaultResource;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
 import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
 import dev.concordat.participant.internal.transaction.resource.ScopeEnlister;
 import dev.concordat.participant.internal.transaction.resource.StoredKeys;
 import dev.concordat.participant.spi.Enlister;
@@ -30,20 +29,24 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Configures what a participant needs whatever its resources are: enlistment, routing, phase two and delivery. */
+/** Configures what a participant needs whatever its resources are: enlistment, phase two and delivery. */
 @Configuration(proxyBeanMethods = false)
 @Import(DeliveryConfiguration.class)
 class ResourceConfiguration {
 
     @Bean
     ResourceRegistry concordatResourceRegistry(
-            ListableBeanFactory beans, ObjectProvider<Databases> jdbc, ObjectProvider<Clusters> clusters) {
+            ListableBeanFactory beans,
+            ObjectProvider<Databases> jdbc,
+            ObjectProvider<OutcomeListener> listeners,
+            ObjectProvider<Clusters> clusters) {
         DefaultResource databases = Optional.ofNullable(jdbc.getIfAvailable())
                 .map(Databases::resource)
                 .orElse(null);
         return new ResourceRegistry(
                 databases,
                 () -> beans.getBeansOfType(ParticipantResource.class).values(),
+                SingletonSupplier.of(() -> listeners.orderedStream().toList())::obtain,
                 new StoredKeys(SingletonSupplier.of(clusters::getObject)::obtain));
     }
 
@@ -52,20 +55,6 @@ class ResourceConfiguration {
     @ConditionalOnMissingBean(name = "concordatResourceDiscovery")
     SmartInitializingSingleton concordatResourceDiscovery(ResourceRegistry resources) {
         return resources::discover;
-    }
-
-    @Bean
-    ResourceRouter concordatResourceRouter(
-            ResourceRegistry resources,
-            ObjectProvider<OutcomeListener> listeners,
-            Clusters clusters,
-            Identity identity) {
-        ResourceRouter router = new ResourceRouter(
-                resources, SingletonSupplier.of(() -> listeners.orderedStream().toList())::obtain);
-        // A saga guards the prepared branches of any service, also of one without TCC methods.
-        resources.addStateless(new PlaceholderBranches(clusters, router, identity.participant()));
-        resources.addStateless(new HolderLinks(clusters));
-        return router;
     }
 
     @Bean
@@ -104,9 +93,15 @@ class ResourceConfiguration {
     }
 
     @Bean
-    @ConditionalOnMissingBean
-    PhaseTwo concordatPhaseTwo(ResourceRouter router, ConcordatProperties properties) {
-        return new PhaseTwo(
-                router, properties.phaseTwo().poolSize(), properties.phaseTwo().patience());
+    PhaseTwo concordatPhaseTwo(
+            ResourceRegistry resources, Clusters clusters, Identity identity, ConcordatProperties properties) {
+        PhaseTwo phaseTwo = new PhaseTwo(
+                resources,
+                properties.phaseTwo().poolSize(),
+                properties.phaseTwo().patience());
+        // A saga guards the prepared branches of any service, also of one without TCC methods.
+        resources.addStateless(new PlaceholderBranches(clusters, phaseTwo, identity.participant()));
+        resources.addStateless(new HolderLinks(clusters));
+        return phaseTwo;
     }
 }

@@ -18,8 +18,8 @@ import dev.concordat.participant.internal.spring.properties.FenceProperties;
 import dev.concordat.participant.internal.spring.properties.PurgeProperties;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
 import dev.concordat.participant.internal.transaction.context.PersistenceContexts;
+import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
 import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
 import dev.concordat.participant.spi.Enlister;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
@@ -99,7 +99,7 @@ class TccConfiguration {
                         properties.participant().createsSchema(),
                         verifier::afterSingletonsInstantiated),
                 context.getBean(DeferredCallbacks.class),
-                new PlaceholderBranches(clusters, context.getBean(ResourceRouter.class), identity.participant()),
+                new PlaceholderBranches(clusters, context.getBean(PhaseTwo.class), identity.participant()),
                 new BranchQueries(clusters, identity.participant()),
                 properties.phaseTwo().poolSize(),
                 context.getBean(FenceProperties.class).retention().orElse(null),

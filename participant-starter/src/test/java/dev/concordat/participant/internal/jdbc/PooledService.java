@@ -6,8 +6,9 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.database.Databases;
+import dev.concordat.participant.internal.recovery.delivery.DirectOrders;
 import dev.concordat.participant.internal.transaction.branch.Order;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
+import dev.concordat.participant.internal.transaction.resource.DefaultResource;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.AbortResult;
@@ -133,12 +134,12 @@ public final class PooledService implements AutoCloseable {
                 .forEach(prepared -> send(Order.COMMIT, prepared.branch()));
     }
 
-    public ResourceRouter resource() {
-        return ResourceRouter.forSingleResource(context.getBean(Databases.class).resource());
+    public DefaultResource resource() {
+        return context.getBean(Databases.class).resource();
     }
 
     public Object send(Order order, BranchKey key) {
-        return resource().execute(order, key).result();
+        return DirectOrders.send(resource(), order, key).result();
     }
 
     public CompletableFuture<Object> sendAsync(Order order, BranchKey key) {

@@ -4,7 +4,8 @@ import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.feature.onephase.OnePhaseCommits;
 import dev.concordat.participant.internal.recovery.lifecycle.LocalDatabases;
 import dev.concordat.participant.internal.transaction.initiator.OwnBranches;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
+import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
+import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -33,9 +34,10 @@ final class KitConfiguration {
     UnfinishedBranches concordatTestLeftovers(
             ContextCoordinator contextCoordinator,
             DefaultTester tester,
-            ObjectProvider<ResourceRouter> resources,
+            ObjectProvider<ResourceRegistry> resources,
+            ObjectProvider<PhaseTwo> phaseTwo,
             ObjectProvider<LocalDatabases> databases) {
-        return new UnfinishedBranches(contextCoordinator.coordinator(), tester, resources, databases);
+        return new UnfinishedBranches(contextCoordinator.coordinator(), tester, resources, phaseTwo, databases);
     }
 
     /** A one-phase commit would bypass the kit's coordinator, which records transactions and injects failures. */

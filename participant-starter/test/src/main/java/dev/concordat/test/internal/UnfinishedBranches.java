@@ -4,7 +4,8 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.recovery.lifecycle.LocalDatabases;
 import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.branch.StepIds;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
+import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
+import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Inquiry;
@@ -32,7 +33,8 @@ final class UnfinishedBranches {
 
     private final InMemoryCoordinator coordinator;
     private final DefaultTester tester;
-    private final ObjectProvider<ResourceRouter> resources;
+    private final ObjectProvider<ResourceRegistry> resources;
+    private final ObjectProvider<PhaseTwo> phaseTwo;
     private final ObjectProvider<LocalDatabases> databases;
 
     /** A branch that cannot be finished fails only the test that left it. */
@@ -41,12 +43,14 @@ final class UnfinishedBranches {
     UnfinishedBranches(
             InMemoryCoordinator coordinator,
             DefaultTester tester,
-            ObjectProvider<ResourceRouter> resources,
+            ObjectProvider<ResourceRegistry> resources,
+            ObjectProvider<PhaseTwo> phaseTwo,
             ObjectProvider<LocalDatabases> databases) {
         this.databases = databases;
         this.coordinator = coordinator;
         this.tester = tester;
         this.resources = resources;
+        this.phaseTwo = phaseTwo;
     }
 
     /** @throws AssertionError if a branch was left, after trying to finish it */
@@ -116,7 +120,7 @@ final class UnfinishedBranches {
             return;
         }
         try {
-            resources.getObject().execute(outcome == Outcome.COMMIT ? Order.COMMIT : Order.ABORT, branch);
+            phaseTwo.getObject().executeNow(outcome == Outcome.COMMIT ? Order.COMMIT : Order.ABORT, branch);
         } catch (RuntimeException e) {
             LOG.warn("Could not finish a branch that a test left, branch={}, problem={}", branch, e.toString());
         }

@@ -3,28 +3,26 @@ package dev.concordat.verification.probe;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.resource.OrderResult;
+import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
 import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
-import dev.concordat.participant.spi.OutcomeListener;
-import java.util.List;
-import java.util.function.Supplier;
+import java.time.Duration;
 
 /** Reports to the {@link EventServer} before and after each prepare, commit and rollback, however the order was delivered. */
-final class PhaseTwoKillPoints extends ResourceRouter {
+final class PhaseTwoKillPoints extends PhaseTwo {
 
     private final EventClient eventClient;
 
-    PhaseTwoKillPoints(ResourceRegistry resources, Supplier<List<OutcomeListener>> listeners, EventClient eventClient) {
-        super(resources, listeners);
+    PhaseTwoKillPoints(ResourceRegistry resources, int threadsPerLane, Duration timeout, EventClient eventClient) {
+        super(resources, threadsPerLane, timeout);
         this.eventClient = eventClient;
     }
 
     @Override
-    public OrderResult execute(Order order, BranchKey branch) {
+    public OrderResult executeNow(Order order, BranchKey branch) {
         String transaction = branch.transaction().value();
         eventClient.send(new EventMessage.Callback(
                 order == Order.PREPARE ? KillPoint.PREPARE_REQUESTED : KillPoint.ORDER_RECEIVED, transaction));
-        OrderResult response = super.execute(order, branch);
+        OrderResult response = super.executeNow(order, branch);
         eventClient.send(new EventMessage.Callback(
                 order == Order.PREPARE ? KillPoint.PREPARED : KillPoint.ORDER_EXECUTED, transaction));
         return response;

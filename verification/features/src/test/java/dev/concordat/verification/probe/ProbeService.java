@@ -3,14 +3,13 @@ package dev.concordat.verification.probe;
 import dev.concordat.participant.autoconfigure.ConcordatProperties;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
 import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
-import dev.concordat.participant.spi.OutcomeListener;
 import java.util.List;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Import;
-import org.springframework.util.function.SingletonSupplier;
+import org.springframework.context.annotation.Primary;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -55,19 +54,16 @@ class ProbeService {
         return eventClient;
     }
 
+    /** Takes the place of the starter's bean, which is still needed to register the stateless resources. */
     @Bean
-    static PhaseTwo phaseTwo(
-            ResourceRegistry resources,
-            ObjectProvider<OutcomeListener> listeners,
-            EventClient desk,
-            ConcordatProperties properties) {
-        return new PhaseTwo(
-                new PhaseTwoKillPoints(
-                        resources,
-                        SingletonSupplier.of(() -> listeners.orderedStream().toList())::obtain,
-                        desk),
+    @Primary
+    @DependsOn("concordatPhaseTwo")
+    static PhaseTwo phaseTwo(ResourceRegistry resources, EventClient desk, ConcordatProperties properties) {
+        return new PhaseTwoKillPoints(
+                resources,
                 properties.phaseTwo().poolSize(),
-                properties.phaseTwo().patience());
+                properties.phaseTwo().patience(),
+                desk);
     }
 
     /** The endpoints that begin a plan and report readiness. */

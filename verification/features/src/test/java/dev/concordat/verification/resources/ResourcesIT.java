@@ -10,7 +10,7 @@ import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.transaction.branch.Order;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
+import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
 import dev.concordat.participant.spi.Enlister;
 import dev.concordat.participant.spi.OutcomeListener;
 import dev.concordat.protocol.AbortResult;
@@ -130,13 +130,13 @@ class ResourcesIT {
 
     @Test
     void retriesTheOrdersOfAResourceThatThisInstanceLacks() {
-        ResourceRouter router = service.getBean(ResourceRouter.class);
+        PhaseTwo phaseTwo = service.getBean(PhaseTwo.class);
         BranchKey branch =
                 new BranchKey(TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]), new BranchId("1.0redis"));
 
-        assertThat(router.execute(Order.COMMIT, branch).result()).isEqualTo(CommitResult.RETRY);
-        assertThat(router.execute(Order.ABORT, branch).result()).isEqualTo(AbortResult.RETRY);
-        assertThatThrownBy(() -> router.execute(Order.PREPARE, branch))
+        assertThat(phaseTwo.executeNow(Order.COMMIT, branch).result()).isEqualTo(CommitResult.RETRY);
+        assertThat(phaseTwo.executeNow(Order.ABORT, branch).result()).isEqualTo(AbortResult.RETRY);
+        assertThatThrownBy(() -> phaseTwo.executeNow(Order.PREPARE, branch))
                 .hasMessageContaining("no resource named 'redis'");
     }
 }

@@ -17,7 +17,7 @@ import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.TransactionRules;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
+import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
@@ -475,8 +475,8 @@ abstract class TccCases {
     }
 
     private String order(Order order, BranchKey branch) {
-        return service.getBean(ResourceRouter.class)
-                .execute(order, branch)
+        return service.getBean(PhaseTwo.class)
+                .executeNow(order, branch)
                 .result()
                 .wireName();
     }

@@ -5,7 +5,7 @@ import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.participant.internal.transaction.branch.RecoveryPlan;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
+import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
 import dev.concordat.protocol.ParticipantName;
 import java.time.Duration;
 import java.util.HashMap;
@@ -28,7 +28,7 @@ public final class ClusterRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterRecovery.class);
 
     private final Clusters clusters;
-    private final ResourceRouter resource;
+    private final ResourceRegistry resources;
     private final Function<Cluster, InDoubtResolver> factory;
     private final Map<String, Lane> lanes = new HashMap<>();
     private final Duration grace;
@@ -40,12 +40,12 @@ public final class ClusterRecovery {
     /** Creates the recovery of branches that have waited at least {@code grace}. */
     public ClusterRecovery(
             ParticipantName participant,
-            ResourceRouter resource,
+            ResourceRegistry resources,
             Clusters clusters,
             PhaseTwo phaseTwo,
             Duration grace) {
         this.clusters = clusters;
-        this.resource = resource;
+        this.resources = resources;
         this.grace = grace;
         this.factory = cluster -> new InDoubtResolver(participant, cluster, phaseTwo, grace);
     }
@@ -57,7 +57,7 @@ public final class ClusterRecovery {
 
     /** Runs one round. With several clusters, each gets its own thread, so that an unreachable one delays no other. */
     public void run() {
-        List<RecoveryPlan.WaitingBranch> inDoubt = InDoubtResolver.listInDoubt(resource);
+        List<RecoveryPlan.WaitingBranch> inDoubt = InDoubtResolver.listInDoubt(resources);
         reportUnconfigured(inDoubt);
         for (Cluster cluster : clusters.all()) {
             Lane lane =

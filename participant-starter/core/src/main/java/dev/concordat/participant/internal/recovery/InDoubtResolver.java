@@ -6,7 +6,7 @@ import dev.concordat.participant.internal.transaction.branch.RecoveryPlan;
 import dev.concordat.participant.internal.transaction.branch.RecoveryPlan.Step;
 import dev.concordat.participant.internal.transaction.branch.StepIds;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
+import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.OutcomesResponse;
 import dev.concordat.protocol.ParticipantName;
@@ -44,8 +44,8 @@ final class InDoubtResolver {
         this.limits = new RecoveryPlan.Limits(grace, Limits.MAX_INQUIRIES);
     }
 
-    static List<RecoveryPlan.WaitingBranch> listInDoubt(ResourceRouter resource) {
-        return resource.inDoubt().stream()
+    static List<RecoveryPlan.WaitingBranch> listInDoubt(ResourceRegistry resources) {
+        return resources.inDoubt().stream()
                 .map(branch -> new RecoveryPlan.WaitingBranch(branch.branch(), branch.age(), branch.timeout()))
                 .toList();
     }

@@ -4,7 +4,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
+import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.internal.Sleep;
 import java.time.Duration;
@@ -31,7 +31,7 @@ public final class StartupRecovery implements AutoCloseable {
     private static final Duration WARNING_DELAY = Duration.ofMillis(500);
     private static final int THREADS = 1;
 
-    private final ResourceRouter resource;
+    private final ResourceRegistry resources;
     private final Runnable inquiry;
     private final Supplier<List<BlockingBranch>> blocking;
     private final Timing timing;
@@ -54,32 +54,32 @@ public final class StartupRecovery implements AutoCloseable {
     public record Timing(Duration maxWait, Duration interval, Duration executionTimeout, Duration minAge) {}
 
     /**
-     * Creates the recovery for the branches of {@code owner} in the database of {@code resource}.
+     * Creates the recovery for the branches of {@code owner} in the database of {@code resources}.
      */
     public static StartupRecovery create(
-            ResourceRouter resource,
+            ResourceRegistry resources,
             Supplier<List<BlockingBranch>> blocking,
             Gid.Owner owner,
             Clusters clusters,
             Duration grace,
             Timing timing) {
-        PhaseTwo phaseTwo = new PhaseTwo(resource, THREADS, timing.executionTimeout());
+        PhaseTwo phaseTwo = new PhaseTwo(resources, THREADS, timing.executionTimeout());
         Duration effectiveGrace = grace.compareTo(timing.minAge()) < 0 ? grace : timing.minAge();
         ClusterRecovery recovery =
-                new ClusterRecovery(owner.participant(), resource, clusters, phaseTwo, effectiveGrace);
+                new ClusterRecovery(owner.participant(), resources, clusters, phaseTwo, effectiveGrace);
 
-        StartupRecovery created = new StartupRecovery(resource, recovery::run, blocking, phaseTwo, timing);
+        StartupRecovery created = new StartupRecovery(resources, recovery::run, blocking, phaseTwo, timing);
         created.resolvable = clusters::containsOwnerOf;
         return created;
     }
 
     StartupRecovery(
-            ResourceRouter resource,
+            ResourceRegistry resources,
             Runnable inquiry,
             Supplier<List<BlockingBranch>> blocking,
             PhaseTwo phaseTwo,
             Timing timing) {
-        this.resource = resource;
+        this.resources = resources;
         this.inquiry = inquiry;
         this.blocking = blocking;
         this.phaseTwo = phaseTwo;
@@ -92,7 +92,7 @@ public final class StartupRecovery implements AutoCloseable {
      */
     public void await() {
         try {
-            Set<BranchKey> preexisting = resource.inDoubt().stream()
+            Set<BranchKey> preexisting = resources.inDoubt().stream()
                     .filter(branch -> branch.age().compareTo(timing.minAge()) >= 0)
                     .map(PreparedBranch::branch)
                     .filter(resolvable)
@@ -121,7 +121,7 @@ public final class StartupRecovery implements AutoCloseable {
         Set<BranchKey> remaining = new LinkedHashSet<>(preexisting);
         while (true) {
             remaining.retainAll(
-                    resource.inDoubt().stream().map(PreparedBranch::branch).collect(Collectors.toSet()));
+                    resources.inDoubt().stream().map(PreparedBranch::branch).collect(Collectors.toSet()));
             long now = System.nanoTime();
             if (remaining.isEmpty()) {
                 LOG.info(

@@ -35,7 +35,7 @@ class InDoubtResolverTest {
 
     private final StubCoordinator coordinator = new StubCoordinator();
     private final FakeResource resource = new FakeResource();
-    private final PhaseTwo phaseTwo = new PhaseTwo(resource.router(), 1, Duration.ofSeconds(20));
+    private final PhaseTwo phaseTwo = new PhaseTwo(resource.registry(), 1, Duration.ofSeconds(20));
     private final InDoubtResolver resolver = new InDoubtResolver(
             new ParticipantName("bank"),
             TestDefaults.clusters(TestClients.of(TestClients.settings(
@@ -136,6 +136,6 @@ class InDoubtResolverTest {
     }
 
     private void runRound() {
-        resolver.run(InDoubtResolver.listInDoubt(resource.router()), () -> {});
+        resolver.run(InDoubtResolver.listInDoubt(resource.registry()), () -> {});
     }
 }

@@ -17,7 +17,7 @@ import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.resource.OrderResult;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
+import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
 import dev.concordat.participant.internal.transaction.resource.StubResource;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.testapp.ScriptedDatabase;
@@ -46,7 +46,7 @@ class StartupRecoveryTest {
     private final AtomicInteger requests = new AtomicInteger();
     private volatile Runnable inquiry = requests::incrementAndGet;
 
-    private final ResourceRouter resource = new StubResource() {
+    private final ResourceRegistry resource = new StubResource() {
         @Override
         public OrderResult execute(Order order, BranchKey branch) {
             throw new IllegalStateException("nobody orders anything here");
@@ -56,7 +56,7 @@ class StartupRecoveryTest {
         public List<PreparedBranch> inDoubt() {
             return List.copyOf(prepared);
         }
-    }.router();
+    }.registry();
 
     private StartupRecovery recovery = recovery(Duration.ofSeconds(30));
 
@@ -173,7 +173,7 @@ class StartupRecoveryTest {
                     public List<PreparedBranch> inDoubt() {
                         throw new QueryTimeoutException("away");
                     }
-                }.router(),
+                }.registry(),
                 requests::incrementAndGet,
                 List::of,
                 new PhaseTwo(resource, 1, Duration.ofSeconds(1)),

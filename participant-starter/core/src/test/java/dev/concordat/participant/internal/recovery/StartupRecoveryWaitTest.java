@@ -10,7 +10,6 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.resource.OrderResult;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
 import dev.concordat.participant.internal.transaction.resource.StubResource;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.BranchId;
@@ -44,7 +43,7 @@ class StartupRecoveryWaitTest {
     private volatile int endsAfter = Integer.MAX_VALUE;
     private StartupRecovery recovery = newRecovery(Duration.ZERO);
 
-    private final ResourceRouter resource = new StubResource() {
+    private final StubResource resource = new StubResource() {
         @Override
         public OrderResult execute(Order order, BranchKey branch) {
             throw new IllegalStateException("nobody orders anything here");
@@ -57,7 +56,7 @@ class StartupRecoveryWaitTest {
             }
             return List.copyOf(prepared);
         }
-    }.router();
+    };
 
     StartupRecoveryWaitTest() {
         log.start();
@@ -87,7 +86,7 @@ class StartupRecoveryWaitTest {
                     public List<PreparedBranch> inDoubt() {
                         return resource.inDoubt();
                     }
-                }.router(),
+                }.registry(),
                 () -> {},
                 () -> prepared.stream()
                         .map(branch -> new BlockingBranch(branch.branch(), Instant.EPOCH, List.of("account")))

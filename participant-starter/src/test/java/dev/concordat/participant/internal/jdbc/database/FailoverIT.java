@@ -8,10 +8,10 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.PooledService;
+import dev.concordat.participant.internal.recovery.delivery.DirectOrders;
 import dev.concordat.participant.internal.transaction.branch.CompletionIntent;
 import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
 import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
@@ -107,11 +107,7 @@ class FailoverIT {
     private void awaitResult(Order order, BranchKey key, Object result) {
         await().atMost(LIMIT)
                 .ignoreExceptionsInstanceOf(IllegalStateException.class)
-                .until(
-                        () -> ResourceRouter.forSingleResource(fixture.resource())
-                                .execute(order, key)
-                                .result(),
-                        result::equals);
+                .until(() -> DirectOrders.send(fixture.resource(), order, key).result(), result::equals);
     }
 
     @Test

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
+import dev.concordat.participant.internal.recovery.delivery.DirectOrders;
 import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
 import dev.concordat.participant.testapp.RefusedVoteException;
 import dev.concordat.participant.testapp.TestRules;
 import dev.concordat.protocol.AbortResult;
@@ -195,7 +195,7 @@ class RolesIT {
         JdbcFixture rotated = new JdbcFixture(as("rotated", "r"));
         rotated.inBranch(connection -> JdbcFixture.execute(connection, "insert into note values ('x')"));
         for (Order order : new Order[] {Order.COMMIT, Order.ABORT}) {
-            assertThat(ResourceRouter.forSingleResource(fixture.resource()).execute(order, rotated.key("1")))
+            assertThat(DirectOrders.send(fixture.resource(), order, rotated.key("1")))
                     .satisfies(response -> {
                         assertThat(response.result()).isIn(CommitResult.RETRY, AbortResult.RETRY);
                         assertThat(response.detail())

@@ -6,8 +6,8 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.Callee;
 import dev.concordat.participant.internal.jdbc.PooledService;
 import dev.concordat.participant.internal.jdbc.database.Databases;
+import dev.concordat.participant.internal.recovery.delivery.DirectOrders;
 import dev.concordat.participant.internal.transaction.branch.Order;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
@@ -103,9 +103,7 @@ final class MySqlService implements AutoCloseable {
 
     void send(Order order, List<BranchKey> branches) {
         branches.forEach(branch -> assertThat(
-                        ResourceRouter.forSingleResource(databases().resource())
-                                .execute(order, branch)
-                                .result())
+                        DirectOrders.send(databases().resource(), order, branch).result())
                 .isEqualTo(order == Order.COMMIT ? CommitResult.DONE : AbortResult.DONE));
     }
 

@@ -18,11 +18,12 @@ import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
 import dev.concordat.participant.internal.jdbc.pool.ApplicationPool;
 import dev.concordat.participant.internal.jdbc.pool.DedicatedPool;
 import dev.concordat.participant.internal.jdbc.pool.Login;
+import dev.concordat.participant.internal.recovery.delivery.DirectOrders;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
 import dev.concordat.participant.internal.transaction.context.WaitReporter;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
+import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.verification.support.Database;
 import java.sql.SQLException;
@@ -147,7 +148,7 @@ final class XaFixture implements AutoCloseable {
     }
 
     Object send(Order order, BranchKey key) {
-        return ResourceRouter.forSingleResource(resource).execute(order, key).result();
+        return DirectOrders.send(resource, order, key).result();
     }
 
     List<BranchKey> inDoubt() {

@@ -9,8 +9,8 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.Callee;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.RoundTripCounter;
+import dev.concordat.participant.internal.recovery.delivery.DirectOrders;
 import dev.concordat.participant.internal.transaction.branch.Order;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.testapp.RefusedVoteException;
 import dev.concordat.participant.testapp.StubCoordinator;
@@ -128,8 +128,7 @@ class XaProceduresIT {
                 .findFirst()
                 .orElseThrow();
 
-        assertThat(ResourceRouter.forSingleResource(service.databases().resource())
-                        .execute(Order.PREPARE, held)
+        assertThat(DirectOrders.send(service.databases().resource(), Order.PREPARE, held)
                         .result())
                 .isEqualTo(Vote.REFUSED);
         assertThat(notes()).isEmpty();

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
+import dev.concordat.participant.internal.recovery.delivery.DirectOrders;
 import dev.concordat.participant.internal.transaction.branch.Order;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.internal.XaName;
@@ -193,8 +193,7 @@ class XaSharedServerIT {
         return id -> {
             BranchKey key =
                     service.call(() -> service.execute("db", insert(id))).get(0);
-            return () -> ResourceRouter.forSingleResource(service.databases().resource())
-                            .execute(Order.COMMIT, key)
+            return () -> DirectOrders.send(service.databases().resource(), Order.COMMIT, key)
                             .result()
                     != CommitResult.RETRY;
         };

@@ -1,13 +1,19 @@
 package dev.concordat.participant.internal.recovery.delivery;
 
+import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
+import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
+import dev.concordat.participant.internal.transaction.resource.DefaultResource;
+import dev.concordat.participant.internal.transaction.resource.OrderResult;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
+import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
 import dev.concordat.protocol.BranchCall;
 import dev.concordat.protocol.BranchResult;
 import dev.concordat.protocol.PollOrder;
 import io.micrometer.observation.ObservationRegistry;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContext;
@@ -25,6 +31,11 @@ public final class DirectOrders {
                 cluster,
                 service.getBean(Identity.class).incarnation(),
                 ObservationRegistry.NOOP);
+    }
+
+    /** Executes an order at one resource, on the calling thread. */
+    public static OrderResult send(DefaultResource resource, Order order, BranchKey branch) {
+        return new PhaseTwo(ResourceRegistry.forSingleResource(resource), 1, Duration.ZERO).executeNow(order, branch);
     }
 
     /**

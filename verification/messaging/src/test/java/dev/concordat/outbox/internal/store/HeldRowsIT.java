@@ -62,7 +62,7 @@ class HeldRowsIT {
             Clusters clusters = new Clusters("concordat", () -> {
                 throw new AssertionError("no inquiry is needed");
             });
-            ResourceRegistry registry = new ResourceRegistry(null, List::of, new StoredKeys(() -> clusters));
+            ResourceRegistry registry = new ResourceRegistry(null, List::of, List::of, new StoredKeys(() -> clusters));
             registry.add(new HeldRows(stores, OWNER, () -> false));
             return registry.of(key("1.0outbox2")).orElseThrow();
         }

@@ -9,7 +9,7 @@ import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.branch.ResourceTag;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.resource.OrderResult;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
+import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
 import dev.concordat.participant.spi.CommitOutcome;
 import dev.concordat.participant.spi.ParticipantResource;
 import dev.concordat.participant.spi.PreparedBranch;
@@ -42,12 +42,12 @@ public final class PlaceholderBranches implements ParticipantResource {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
     private final Clusters clusters;
-    private final ResourceRouter orders;
+    private final PhaseTwo phaseTwo;
     private final ParticipantName participant;
 
-    public PlaceholderBranches(Clusters clusters, ResourceRouter orders, ParticipantName participant) {
+    public PlaceholderBranches(Clusters clusters, PhaseTwo phaseTwo, ParticipantName participant) {
         this.clusters = clusters;
-        this.orders = orders;
+        this.phaseTwo = phaseTwo;
         this.participant = participant;
     }
 
@@ -132,7 +132,7 @@ public final class PlaceholderBranches implements ParticipantResource {
 
     @Override
     public RollbackOutcome rollback(BranchKey guard) {
-        OrderResult cancel = orders.execute(Order.ABORT, guarded(guard));
+        OrderResult cancel = phaseTwo.executeNow(Order.ABORT, guarded(guard));
         return cancel.result() == AbortResult.DONE
                 ? RollbackOutcome.done()
                 : RollbackOutcome.retry(String.valueOf(cancel.detail()));

@@ -12,7 +12,7 @@ import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.StartupRecovery;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.internal.transaction.branch.Gid;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
+import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,7 +73,7 @@ public final class DatabaseInitializer implements SmartLifecycle, DisposableBean
 
         Settings current = settings.get();
         StartupRecovery startupRecovery = StartupRecovery.create(
-                ResourceRouter.forSingleResource(database.resource()),
+                ResourceRegistry.forSingleResource(database.resource()),
                 database.resource()::blocking,
                 owner,
                 clusters.get(),

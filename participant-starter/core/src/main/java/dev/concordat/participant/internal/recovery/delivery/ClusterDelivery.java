@@ -12,7 +12,7 @@ import dev.concordat.participant.internal.recovery.delivery.OrderDelivery.Status
 import dev.concordat.participant.internal.transaction.branch.StepIds;
 import dev.concordat.participant.internal.transaction.initiator.OwnBranches;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
+import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
 import dev.concordat.protocol.BranchResult;
 import dev.concordat.protocol.PollOrder;
 import io.micrometer.observation.ObservationRegistry;
@@ -56,7 +56,7 @@ final class ClusterDelivery {
             Settings settings,
             Lease lease,
             Cluster cluster,
-            ResourceRouter resource,
+            ResourceRegistry resources,
             PhaseTwo phaseTwo,
             @Nullable CutOrders cuts,
             ObservationRegistry observations) {
@@ -73,7 +73,7 @@ final class ClusterDelivery {
                 new OrderPoller(polls, settings.participant(), settings.channel(), order -> execute(order, cluster));
         polls.onNewLeader(poller::reconnect);
         this.drain = new ShutdownDrain(
-                () -> resource.inDoubt().stream()
+                () -> resources.inDoubt().stream()
                         .map(found -> found.branch())
                         .filter(cluster::owns)
                         // A step holds no locks, and may stay open for days.

@@ -7,7 +7,7 @@ import dev.concordat.participant.internal.recovery.Lease;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.initiator.OwnBranches;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
+import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
 import dev.concordat.protocol.ParticipantName;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
@@ -55,14 +55,14 @@ public final class OrderDelivery {
             Settings settings,
             Clusters clusters,
             Function<Cluster, Lease> leases,
-            ResourceRouter resource,
+            ResourceRegistry resources,
             PhaseTwo phaseTwo,
             @Nullable CutOrders cuts,
             ObservationRegistry observations) {
         this.settings = settings;
         this.clusters = clusters;
         this.factory = cluster ->
-                new ClusterDelivery(settings, leases.apply(cluster), cluster, resource, phaseTwo, cuts, observations);
+                new ClusterDelivery(settings, leases.apply(cluster), cluster, resources, phaseTwo, cuts, observations);
         this.defaultDelivery = factory.apply(clusters.defaultCluster());
         byCluster.put(clusters.defaultCluster().id(), defaultDelivery);
     }

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The response to an order of any kind, as it is sent to the coordinator. Resources return typed outcomes, which
- * {@link ResourceRouter} converts.
+ * {@link PhaseTwo} converts.
  *
  * @param result the vote, commit result or abort result that matches the order
  * @param detail a human-readable explanation

@@ -4,7 +4,13 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.branch.OrderType;
+import dev.concordat.participant.internal.transaction.branch.ResourceTag;
+import dev.concordat.participant.spi.CommitOutcome;
+import dev.concordat.participant.spi.ParticipantResource;
+import dev.concordat.participant.spi.RollbackOutcome;
+import dev.concordat.participant.spi.VoteOutcome;
 import dev.concordat.protocol.AbortResult;
+import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.WireName;
 import java.time.Duration;
 import java.util.Collection;
@@ -29,15 +35,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes orders for many branches concurrently. It has its own threads, so that phase two and business work cannot
- * starve each other. An order that exceeds the queue limit or the timeout must be retried. Thread-safe.
+ * Executes orders at the resources of their branches, concurrently. It has its own threads, so that phase two and business work
+ * cannot starve each other. An order that exceeds the queue limit or the timeout must be retried. Thread-safe.
  */
-public final class PhaseTwo implements AutoCloseable {
+public class PhaseTwo implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PhaseTwo.class);
     private static final int MAX_WAITING = 4_096;
 
-    private final ResourceRouter router;
+    private final ResourceRegistry resources;
     private final Duration defaultTimeout;
     private final int threadsPerLane;
     private final ConcurrentMap<String, ThreadPoolExecutor> lanes = new ConcurrentHashMap<>();
@@ -50,8 +56,8 @@ public final class PhaseTwo implements AutoCloseable {
     /**
      * Creates an executor with {@code threadsPerLane} threads per lane of the resource, which returns within {@code defaultTimeout}.
      */
-    public PhaseTwo(ResourceRouter router, int threadsPerLane, Duration defaultTimeout) {
-        this.router = router;
+    public PhaseTwo(ResourceRegistry resources, int threadsPerLane, Duration defaultTimeout) {
+        this.resources = resources;
         this.threadsPerLane = threadsPerLane;
         this.defaultTimeout = defaultTimeout;
     }
@@ -80,8 +86,8 @@ public final class PhaseTwo implements AutoCloseable {
                 order,
                 branches,
                 branch -> start(branch, () -> {
-                    router.rollBackIfHeld(branch);
-                    return router.execute(order, branch);
+                    resources.defaultResource().rollBackIfHeld(branch);
+                    return executeNow(order, branch);
                 }),
                 defaultTimeout);
     }
@@ -89,7 +95,7 @@ public final class PhaseTwo implements AutoCloseable {
     /** Rolls back branches that a failed call prepared here, and returns those that are definitely rolled back. */
     public Set<BranchKey> withdraw(Collection<BranchKey> branches) {
         Set<BranchKey> rolledBack = new LinkedHashSet<>();
-        run(Order.ABORT, branches, branch -> start(branch, () -> router.withdraw(branch)), defaultTimeout)
+        run(Order.ABORT, branches, branch -> start(branch, () -> withdraw(branch)), defaultTimeout)
                 .forEach((branch, result) -> {
                     if (result.result() == AbortResult.DONE) {
                         rolledBack.add(branch);
@@ -98,11 +104,75 @@ public final class PhaseTwo implements AutoCloseable {
         return rolledBack;
     }
 
+    /** See {@link DefaultResource#withdraw}. Other resources roll the branch back. */
+    private OrderResult withdraw(BranchKey branch) {
+        if (ResourceTag.nameIn(branch.branch()).isEmpty()) {
+            return afterRollback(branch, resources.defaultResource().withdraw(branch));
+        }
+        return resources
+                .of(branch)
+                .map(resource -> afterRollback(branch, resource.rollback(branch)))
+                .orElseGet(() -> missingResourceResult(Order.ABORT, branch));
+    }
+
+    /**
+     * Executes an order on the calling thread, and converts the resource's outcome to the result that is sent to the coordinator.
+     *
+     * @throws RuntimeException if the resource is unreachable, which implies no outcome
+     */
+    public OrderResult executeNow(Order order, BranchKey branch) {
+        ParticipantResource resource = resources.of(branch).orElse(null);
+        if (resource == null) {
+            return missingResourceResult(order, branch);
+        }
+        return switch (order) {
+            case PREPARE -> {
+                VoteOutcome vote = resource.vote(branch);
+                yield new OrderResult(vote.vote(), vote.detail());
+            }
+            case COMMIT -> afterCommit(branch, resource.commit(branch));
+            case ABORT -> afterRollback(branch, resource.rollback(branch));
+        };
+    }
+
+    /** The order is retried, because another instance or version may have the resource. */
+    private static OrderResult missingResourceResult(Order order, BranchKey branch) {
+        String reason = "this instance has no resource named '"
+                + ResourceTag.nameIn(branch.branch()).orElse("") + "'; start an instance that has it";
+        return switch (order) {
+            case PREPARE -> throw new IllegalStateException(reason);
+            case COMMIT -> new OrderResult(CommitResult.RETRY, reason);
+            case ABORT -> new OrderResult(AbortResult.RETRY, reason);
+        };
+    }
+
+    private OrderResult afterCommit(BranchKey branch, CommitOutcome outcome) {
+        if (outcome.result() == CommitResult.DONE) {
+            resources.notifyListeners(branch, true);
+        } else if (outcome.result() == CommitResult.HAZARD) {
+            LOG.error(
+                    "A branch of a committed transaction is lost, so its writes may be missing (hazard). Run the coordinator's"
+                            + " 'show' command for the transaction, repair the data, and then run 'resolve',"
+                            + " transaction={}, branch={}, problem={}",
+                    branch.transaction(),
+                    branch.branch(),
+                    outcome.detail());
+        }
+        return new OrderResult(outcome.result(), outcome.detail());
+    }
+
+    private OrderResult afterRollback(BranchKey branch, RollbackOutcome outcome) {
+        if (outcome.result() == AbortResult.DONE) {
+            resources.notifyListeners(branch, false);
+        }
+        return new OrderResult(outcome.result(), outcome.detail());
+    }
+
     private FutureTask<OrderResult> startOnce(Order order, BranchKey branch) {
         Map.Entry<Order, BranchKey> key = Map.entry(order, branch);
         FutureTask<OrderResult> task = new FutureTask<>(() -> {
             try {
-                return router.execute(order, branch);
+                return executeNow(order, branch);
             } finally {
                 running.remove(key);
             }
@@ -131,7 +201,7 @@ public final class PhaseTwo implements AutoCloseable {
     /** Cancels the task if its lane is full. */
     private boolean trySubmit(BranchKey branch, FutureTask<OrderResult> task) {
         try {
-            lanes.computeIfAbsent(router.lane(branch), this::createPool).execute(task);
+            lanes.computeIfAbsent(resources.lane(branch), this::createPool).execute(task);
             return true;
         } catch (RejectedExecutionException e) {
             task.cancel(false);

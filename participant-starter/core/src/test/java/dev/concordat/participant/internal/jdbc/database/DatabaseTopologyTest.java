@@ -9,7 +9,8 @@ import dev.concordat.participant.internal.jdbc.TwoDatabasesFixture;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.internal.transaction.branch.Gid;
 import dev.concordat.participant.internal.transaction.branch.Order;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
+import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
+import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
@@ -23,8 +24,8 @@ class DatabaseTopologyTest extends TwoDatabasesFixture {
     private static final String ORIGIN_TAG = new DatabaseIdentity("server", 1, 0).tag();
 
     private Object send(Order order, BranchKey key) {
-        return ResourceRouter.forSingleResource(databases.resource())
-                .execute(order, key)
+        return new PhaseTwo(ResourceRegistry.forSingleResource(databases.resource()), 1, Duration.ZERO)
+                .executeNow(order, key)
                 .result();
     }
 

@@ -14,7 +14,8 @@ import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.resource.OrderResult;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
-import dev.concordat.participant.internal.transaction.resource.ResourceRouter;
+import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
+import dev.concordat.participant.internal.transaction.resource.StubResource;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchCall;
 import dev.concordat.protocol.BranchId;
@@ -29,6 +30,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.mockito.Answers;
 
 class OrderExecutorTest {
 
@@ -36,8 +38,8 @@ class OrderExecutorTest {
     private static final BranchKey KEY =
             new BranchKey(TransactionId.parse("01M7Z7XPR86ETKJ6S7PJAK3ES7"), new BranchId("1"));
 
-    private final ResourceRouter resource = mock();
-    private final PhaseTwo phaseTwo = new PhaseTwo(resource, 1, LIMIT);
+    private final StubResource resource = mock(Answers.CALLS_REAL_METHODS);
+    private final PhaseTwo phaseTwo = new PhaseTwo(ResourceRegistry.forSingleResource(resource), 1, LIMIT);
     private final OrderExecutor executor =
             new OrderExecutor(phaseTwo, OwningCluster.STANDARD, "i-1", ObservationRegistry.NOOP);
 
@@ -47,7 +49,6 @@ class OrderExecutorTest {
     }
 
     private void databaseReturns(OrderResult response) {
-        when(resource.lane(any())).thenReturn("db");
         when(resource.execute(any(), any())).thenReturn(response);
     }
 

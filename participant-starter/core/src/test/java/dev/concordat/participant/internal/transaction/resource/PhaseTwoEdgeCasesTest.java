@@ -61,7 +61,7 @@ class PhaseTwoEdgeCasesTest {
                     public List<PreparedBranch> inDoubt() {
                         return List.of();
                     }
-                }.router(),
+                }.registry(),
                 1,
                 timeout);
     }

@@ -33,7 +33,7 @@ class PhaseTwoTest {
     private final CyclicBarrier barrier = new CyclicBarrier(2);
 
     /** A resource in which one database does not respond. */
-    private final ResourceRouter resource = new StubResource() {
+    private final ResourceRegistry resource = new StubResource() {
         @Override
         public OrderResult execute(Order order, BranchKey branch) {
             executed.add(branch);
@@ -62,7 +62,7 @@ class PhaseTwoTest {
         public List<PreparedBranch> inDoubt() {
             return List.of();
         }
-    }.router();
+    }.registry();
 
     @Test
     void unresponsiveDatabaseBlocksNoOrderOfAnother() {

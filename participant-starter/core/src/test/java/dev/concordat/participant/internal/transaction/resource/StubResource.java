@@ -32,8 +32,8 @@ public interface StubResource extends DefaultResource {
         return new RollbackOutcome((AbortResult) response.result(), response.detail());
     }
 
-    /** Returns a router that sends the orders of all branches here. */
-    default ResourceRouter router() {
-        return ResourceRouter.forSingleResource(this);
+    /** Returns a registry in which this is the resource of all branches. */
+    default ResourceRegistry registry() {
+        return ResourceRegistry.forSingleResource(this);
     }
 }
