@@ -87,6 +87,7 @@ class ConsoleScreenshots {
             register(n1, "bank-b", "b-1", bank.url(), "PT5M");
             register(n1, "ledger", "l-1", ledger.url(), "PT5M");
             Thread traffic = Thread.startVirtualThread(() -> work(n1));
+            // The overview plots rates over time, so the picture needs a history of traffic.
             Thread.sleep(HEALTHY_DURATION);
             capture(browser, leader(n1, n2, n3).base(), "overview");
 
@@ -96,6 +97,7 @@ class ConsoleScreenshots {
             commit(n1, "Visits.book", "4712", "bank-a", "clinic");
             saga = suspendSaga(n1);
             n1.post("/v1/transactions/" + stuck + "/retry", "{}");
+            // The console shows a slow transaction as stuck only after five seconds.
             Thread.sleep(STUCK_DURATION);
             capture(browser, leader(n1, n2, n3).base(), "in-doubt", "transaction", "saga", "participants");
             traffic.interrupt();

@@ -26,7 +26,7 @@ final class StallSite {
     /** The manual's budget: the application's pool, phase two, and the checks of long waits. */
     static final int SESSION_BUDGET = POOL_SIZE + 8 + 2;
 
-    /** How long the load runs as a warm-up and after a stall. The sleeps here shape the load, and wait for no result. */
+    /** How long the load runs as a warm-up and after a stall. */
     private static final Duration MARGIN = Duration.ofSeconds(4);
 
     private final URI coordinator;
@@ -74,6 +74,7 @@ final class StallSite {
     void warmUp() throws SQLException, InterruptedException {
         try (StallLoad load = new StallLoad(coordinator, service.url(), servers)) {
             load.start();
+            // The warm-up is a period of load, with no condition to wait for.
             Thread.sleep(MARGIN);
             assertThat(load.finish()).allMatch(StallLoad.Result::visible);
         }
@@ -103,6 +104,7 @@ final class StallSite {
                 if (withPrepared) {
                     load.commit(prepared);
                 }
+                // This is the stall: the lock stays held, the standby stays down, or the rollback runs.
                 Thread.sleep(length);
                 if (stall == Stall.ABSENT_STANDBY) {
                     servers.startStandby();
@@ -112,6 +114,7 @@ final class StallSite {
                 }
                 end = stall == Stall.LARGE_ROLLBACK ? Math.max(begin, load.lastRollback()) : System.nanoTime();
             }
+            // The load continues, so that the report has transactions that began after the stall.
             Thread.sleep(MARGIN);
             List<StallLoad.Result> results = load.finish();
             Leftovers leftovers = new Leftovers(List.of(servers.admin()), List.of());
