@@ -15,6 +15,7 @@
     <!-- No application depends on the executable jar, but a team's servers download it. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>false</maven.deploy.skip>
+    <commonmark.version>0.33.0</commonmark.version>
     <!-- Patch releases that are newer than Spring Boot's. Remove each when Spring Boot has caught up. -->
     <jackson-bom.version>3.1.10</jackson-bom.version>
     <jackson-2-bom.version>2.21.10</jackson-2-bom.version>
@@ -45,11 +46,20 @@
     <dependency>
       <groupId>org.springdoc</groupId>
       <artifactId>springdoc-openapi-starter-webmvc-ui</artifactId>
+      <version>3.1.1</version>
     </dependency>
     <!-- The console's browser templates, and the locator that finds them on the class path. -->
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>lit-html</artifactId>
+      <version>3.3.2</version>
+      <!-- Its only dependency is types for TypeScript. -->
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.webjars</groupId>
@@ -60,14 +70,17 @@
     <dependency>
       <groupId>org.commonmark</groupId>
       <artifactId>commonmark</artifactId>
+      <version>${commonmark.version}</version>
     </dependency>
     <dependency>
       <groupId>org.commonmark</groupId>
       <artifactId>commonmark-ext-gfm-tables</artifactId>
+      <version>${commonmark.version}</version>
     </dependency>
     <dependency>
       <groupId>org.commonmark</groupId>
       <artifactId>commonmark-ext-heading-anchor</artifactId>
+      <version>${commonmark.version}</version>
     </dependency>
 
     <!-- Validates JSON Web Tokens. The rest of Spring Security is not used, because each endpoint checks its own
@@ -137,6 +150,7 @@
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
+      <version>4.7.7</version>
     </dependency>
     <!-- For the history. Only the libraries: Spring Boot's modules for them would require a database on every node. -->
     <dependency>
@@ -203,6 +217,7 @@
     <dependency>
       <groupId>io.kubernetes</groupId>
       <artifactId>client-java-api</artifactId>
+      <version>27.0.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -218,11 +233,28 @@
     <dependency>
       <groupId>com.microsoft.playwright</groupId>
       <artifactId>playwright</artifactId>
+      <version>1.62.0</version>
       <scope>test</scope>
+      <exclusions>
+        <!-- 200 MB: Node.js for five platforms. The tests use the one on the PATH. -->
+        <exclusion>
+          <groupId>com.microsoft.playwright</groupId>
+          <artifactId>driver-bundle</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-simple</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>axe-core</artifactId>
+      <version>4.6.3</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -280,11 +312,11 @@
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
+        <version>3.10.3</version>
         <configuration>
-          <!-- Otherwise the classes of renamed messages remain and fail to compile, and deleted classes are not
-               regenerated. -->
-          <cleanOutputDirectories>true</cleanOutputDirectories>
-          <incrementalCompilation>${protobuf.incremental}</incrementalCompilation>
+          <protoc>${protobuf.version}</protoc>
+          <!-- Regenerating would recompile the module in every build. After renaming a message, run "mvn clean". -->
+          <incrementalCompilation>true</incrementalCompilation>
         </configuration>
         <executions>
           <execution>
@@ -371,14 +403,6 @@
     </plugins>
   </build>
   <profiles>
-    <!-- .ci/run sets the variable so that its later builds keep the jar and its AOT caches. -->
-    <profile>
-      <id>reuse</id>
-      <activation><property><name>env.CI_REUSE_BUILD</name></property></activation>
-      <properties>
-        <protobuf.incremental>true</protobuf.incremental>
-      </properties>
-    </profile>
     <!-- Packages the classes for the benchmarks as a plain jar, because an executable jar cannot be used as a
          dependency. -->
     <profile>
@@ -402,22 +426,6 @@
                 </configuration>
               </execution>
             </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <id>mutation</id>
-      <properties>
-        <targetClasses>dev.concordat.coordinator.dispatch.*,dev.concordat.coordinator.security.*,dev.concordat.coordinator.runtime.*</targetClasses>
-        <targetTests>dev.concordat.coordinator.dispatch.*,dev.concordat.coordinator.security.*,dev.concordat.coordinator.runtime.*</targetTests>
-        <mutation.threshold>90</mutation.threshold>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.pitest</groupId>
-            <artifactId>pitest-maven</artifactId>
           </plugin>
         </plugins>
       </build>

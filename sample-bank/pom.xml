@@ -18,8 +18,6 @@
   </modules>
 
   <properties>
-    <!-- The tests are not in the regular build. -->
-    <maven.test.skip>${long.skip}</maven.test.skip>
     <maven.install.skip>true</maven.install.skip>
   </properties>
 

@@ -85,10 +85,7 @@
         <module>stack</module>
       </modules>
     </profile>
-    <!-- These switch the default profile off. -->
-    <profile>
-      <id>quick</id>
-    </profile>
+    <!-- Switches the default profile off. -->
     <profile>
       <id>release</id>
     </profile>

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Pays for an order as a plain REST caller: account 7 at one bank is debited and account 12 at another is credited, or neither.
-# The banks are the Spring services of the demo (mvn -q -Pdemo). Needs curl and jq.
+# The banks are the Spring services of the demo (mvn -Pdemo). Needs curl and jq.
 # Usage: order.sh AMOUNT, such as 10.00. The exit code is 0 only if the payment is committed.
 set -euo pipefail
 amount=${1:?usage: order.sh AMOUNT}

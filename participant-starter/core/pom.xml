@@ -346,24 +346,4 @@
       </plugin>
     </plugins>
   </build>
-  <profiles>
-    <profile>
-      <id>mutation</id>
-      <properties>
-        <targetClasses>dev.concordat.participant.*</targetClasses>
-        <targetTests>dev.concordat.participant.*</targetTests>
-        <!-- Only tests with an application context can verify which beans exist (docs/internals/testing.md). -->
-        <excludedClasses>dev.concordat.participant.autoconfigure.*AutoConfiguration,dev.concordat.participant.autoconfigure.*AutoConfiguration$*</excludedClasses>
-        <mutation.threshold>90</mutation.threshold>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.pitest</groupId>
-            <artifactId>pitest-maven</artifactId>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -17,12 +17,11 @@
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-    <tests.totals-only>true</tests.totals-only>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <skipTests>false</skipTests>
     <skip.unit.tests>${skipTests}</skip.unit.tests>
-    <unit.excluded>long &amp; !smoke</unit.excluded>
+    <unit.excluded>slow,campaign</unit.excluded>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>
   <dependencyManagement>
@@ -228,9 +227,6 @@
               concordat.test.reports=target/surefire-reports
             </configurationParameters>
           </properties>
-          <statelessTestsetInfoReporter>
-            <disable>${tests.totals-only}</disable>
-          </statelessTestsetInfoReporter>
         </configuration>
       </plugin>
     </plugins>
@@ -238,26 +234,18 @@
   <!-- As in the root pom, which is not the parent of this module. -->
   <profiles>
     <profile>
-      <id>long</id>
-      <properties>
-        <unit.excluded></unit.excluded>
-        <tests.totals-only>false</tests.totals-only>
-      </properties>
+      <id>slow</id>
+      <properties><unit.excluded>campaign</unit.excluded></properties>
     </profile>
     <profile>
-      <id>exhaustive</id>
-      <properties>
-        <unit.excluded></unit.excluded>
-        <tests.totals-only>false</tests.totals-only>
-      </properties>
+      <id>tagged</id>
+      <activation><property><name>groups</name></property></activation>
+      <properties><unit.excluded/></properties>
     </profile>
     <profile>
       <id>named-unit</id>
       <activation><property><name>test</name></property></activation>
-      <properties>
-        <unit.excluded></unit.excluded>
-        <tests.totals-only>false</tests.totals-only>
-      </properties>
+      <properties><unit.excluded/></properties>
     </profile>
   </profiles>
 </project>

@@ -12,8 +12,6 @@
   <description>Runs the sample on separate hosts, injects network, process, clock and disk faults, and verifies the result</description>
 
   <properties>
-    <!-- The tests are not in the regular build. -->
-    <maven.test.skip>${long.skip}</maven.test.skip>
     <!-- If empty, a random seed is generated and printed. -->
     <chaos.seed></chaos.seed>
     <chaos.minutes>3</chaos.minutes>
@@ -87,6 +85,7 @@
     <dependency>
       <groupId>org.jboss.byteman</groupId>
       <artifactId>byteman</artifactId>
+      <version>4.0.27</version>
       <scope>test</scope>
     </dependency>
     <!-- Only for the compiler, which otherwise warns about the statuses of the starter's exceptions. -->
@@ -106,7 +105,6 @@
           <classpathDependencyExcludes>org.springframework:spring-web</classpathDependencyExcludes>
           <systemPropertyVariables>
             <crash.repository>${maven.multiModuleProjectDirectory}</crash.repository>
-            <crash.ways>${crash.ways}</crash.ways>
           </systemPropertyVariables>
         </configuration>
         <executions>

@@ -79,7 +79,6 @@
           <systemPropertyVariables>
             <test.repository>${maven.multiModuleProjectDirectory}</test.repository>
             <training.skip>${training.skip}</training.skip>
-            <crash.ways>${crash.ways}</crash.ways>
           </systemPropertyVariables>
         </configuration>
       </plugin>

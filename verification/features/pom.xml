@@ -11,14 +11,6 @@
   <name>Concordat :: verification :: features</name>
   <description>Tests of the features with small applications and a real coordinator, and the atomicity probe</description>
 
-  <properties>
-    <!-- The probe: the seed of a single plan, or the first seed. The root POM has the numbers of plans. -->
-    <probe.seed></probe.seed>
-    <probe.first>1</probe.first>
-    <!-- The seeds of single programs of ServletResponsesIT. -->
-    <responses.seed></responses.seed>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.concordat</groupId>
@@ -163,13 +155,6 @@
             <maven.repo.local>${settings.localRepository}</maven.repo.local>
             <test.repository>${maven.multiModuleProjectDirectory}</test.repository>
             <training.skip>${training.skip}</training.skip>
-            <probe.seed>${probe.seed}</probe.seed>
-            <probe.runs>${probe.runs}</probe.runs>
-            <probe.first>${probe.first}</probe.first>
-            <probe.kills>${probe.kills}</probe.kills>
-            <probe.kills.runs>${probe.kills.runs}</probe.kills.runs>
-            <responses.seed>${responses.seed}</responses.seed>
-            <responses.programs>${responses.programs}</responses.programs>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -12,8 +12,6 @@
   <description>Tests the starter with job, audit, retry and infrastructure libraries</description>
 
   <properties>
-    <!-- The tests are not in the regular build. -->
-    <maven.test.skip>${long.skip}</maven.test.skip>
     <hibernate-search.version>8.2.2.Final</hibernate-search.version>
     <spring-modulith.version>2.1.1</spring-modulith.version>
   </properties>

@@ -11,11 +11,6 @@
   <name>Concordat :: verification :: pools</name>
   <description>Tests the starter on every supported connection pool and JDBC proxy</description>
 
-  <properties>
-    <!-- The tests are not in the regular build. -->
-    <maven.test.skip>${long.skip}</maven.test.skip>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.concordat</groupId>
@@ -131,11 +126,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <sessions.count>${sessions.count}</sessions.count>
-          </systemPropertyVariables>
-        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -12,8 +12,6 @@
   <description>Tests the outbox with a real RocketMQ broker, whose libraries would disturb the tests of other modules</description>
 
   <properties>
-    <!-- The tests are not in the regular build. -->
-    <maven.test.skip>${long.skip}</maven.test.skip>
     <rocketmq.version>5.5.1</rocketmq.version>
   </properties>
 

@@ -11,11 +11,6 @@
   <name>Concordat :: verification :: services</name>
   <description>Tests the starter in services that a seed assembles from common libraries</description>
 
-  <properties>
-    <!-- The tests are not in the regular build. -->
-    <maven.test.skip>${long.skip}</maven.test.skip>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.concordat</groupId>
@@ -154,10 +149,6 @@
         <configuration>
           <!-- Dubbo 3.3.7 does not start without bytecode verification, by which it detects its missing optional libraries. -->
           <argLine>${test.jvm} ${it.jvm} -XX:+BytecodeVerificationRemote</argLine>
-          <systemPropertyVariables>
-            <services.count>${services.count}</services.count>
-            <services.limit>${services.limit}</services.limit>
-          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>

@@ -11,11 +11,6 @@
   <name>Concordat :: verification :: soak</name>
   <description>Runs all features for a long time, and fails if resource usage keeps growing</description>
 
-  <properties>
-    <!-- The tests are not in the regular build. -->
-    <maven.test.skip>${long.skip}</maven.test.skip>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.concordat</groupId>

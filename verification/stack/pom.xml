@@ -11,11 +11,6 @@
   <name>Concordat :: verification :: stack</name>
   <description>Runs the whole sample as real processes, with a load generator and ledger checks, for the demo, tests and chaos runs</description>
 
-  <properties>
-    <!-- The tests are not in the regular build. -->
-    <maven.test.skip>${long.skip}</maven.test.skip>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.concordat</groupId>

@@ -3,11 +3,9 @@ package dev.concordat.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which command-line arguments a node rejects. */
-@Tag("regular")
 class CoordinatorApplicationTest {
 
     @Test

@@ -11,7 +11,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
-import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.List;
@@ -19,7 +18,6 @@ import java.util.stream.Stream;
 
 /** Keeps each optional library in its own package, and what guesses from stacks in {@code detection}. */
 @AnalyzeClasses(packages = ArchitectureTest.BASE, importOptions = ImportOption.DoNotIncludeTests.class)
-@ArchTag("lint")
 class AdapterArchitectureTest {
 
     private static final String INTERNAL = ArchitectureTest.BASE + ".internal.";

@@ -12,7 +12,6 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
-import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.concordat.participant.branch.BranchKey;
@@ -32,7 +31,6 @@ import org.springframework.context.annotation.Configuration;
 
 /** Checks the starter's packages against docs/internals/architecture.md. */
 @AnalyzeClasses(packages = ArchitectureTest.BASE, importOptions = ImportOption.DoNotIncludeTests.class)
-@ArchTag("lint")
 class ArchitectureTest {
 
     static final String BASE = "dev.concordat.participant";

@@ -49,7 +49,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Tests code of a monolith in a service : exception handlers, locks and retries. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("slow")
 class CalleeIT {
 
     private static final String LOCKS = "select pid from pg_locks where locktype = 'advisory' and objid = 7"

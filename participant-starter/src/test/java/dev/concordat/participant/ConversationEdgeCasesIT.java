@@ -68,7 +68,7 @@ import org.springframework.web.server.ResponseStatusException;
 
 /** Tests edge cases of a local transaction that a conversation holds open. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("slow")
 class ConversationEdgeCasesIT {
 
     private static final Pattern BRANCH = Pattern.compile("\"branch\":\"([^\"]*)\"");

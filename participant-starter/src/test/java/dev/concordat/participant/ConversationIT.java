@@ -210,6 +210,7 @@ class ConversationIT {
     }
 
     @Test
+    @Tag("slow")
     void rejectsACallAfterTheVote() throws Exception {
         call("/write/a", "1");
         order("prepare");
@@ -285,6 +286,7 @@ class ConversationIT {
     }
 
     @Test
+    @Tag("slow")
     void limitsTheNumberOfHeldTransactions() throws Exception {
         String first = transaction;
         call("/write/a", "1");
@@ -417,6 +419,7 @@ class ConversationIT {
     }
 
     @Test
+    @Tag("slow")
     void participantRollsBackItsConversationAtShutdown() throws Exception {
         RunningNotes other = RunningNotes.start(
                 bank.database(),
@@ -466,7 +469,7 @@ class ConversationIT {
     @Nested
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
     @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-    @Tag("long")
+    @Tag("slow")
     class AtAnotherInstance {
 
         private RunningNotes other;

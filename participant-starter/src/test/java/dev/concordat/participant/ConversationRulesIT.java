@@ -36,7 +36,7 @@ import org.springframework.web.client.RestClient;
 
 /** Tests that the attributes of {@code @Transactional} apply to each call of a conversation, as they do outside one. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("slow")
 class ConversationRulesIT {
 
     private final StubCoordinator coordinator = new StubCoordinator();

@@ -24,7 +24,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Tests a service on a server with few slots, whose database is the source of a real logical subscription. */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("long")
+@Tag("slow")
 class DatabaseMaintenanceIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

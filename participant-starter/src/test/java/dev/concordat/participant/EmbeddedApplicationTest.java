@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.UUID;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +38,6 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
  * configured.
  */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("regular")
 class EmbeddedApplicationTest {
 
     private final WebApplicationContextRunner runner = new WebApplicationContextRunner()

@@ -59,7 +59,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests libraries that run their own local transactions in the application's database. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("slow")
 class InfrastructureIT {
 
     private final StubCoordinator coordinator = new StubCoordinator();

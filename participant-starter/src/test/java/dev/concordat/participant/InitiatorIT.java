@@ -160,6 +160,7 @@ class InitiatorIT {
     }
 
     @Test
+    @Tag("slow")
     void missingResponseThrowsUnknownOutcomeWithTheRemedy() {
         coordinator.respondWith(request -> new StubCoordinator.Response(0, ""));
 
@@ -181,6 +182,7 @@ class InitiatorIT {
     }
 
     @Test
+    @Tag("slow")
     void abortsWhenEveryCommitAttemptIsRejected() {
         coordinator.respondWith(request -> request.path().endsWith("/commit")
                 ? StubCoordinator.refusing(request)
@@ -194,7 +196,7 @@ class InitiatorIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void proxyRejectionLeavesTheOutcomeUnknown() {
         coordinator.respondWith(StubCoordinator::proxying);
 

@@ -7,7 +7,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
-import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -21,7 +20,6 @@ import java.util.stream.Collectors;
 
 /** Limits the cycles among the classes of the JDBC layer, so that each class can be understood from those below it. */
 @AnalyzeClasses(packages = JdbcArchitectureTest.JDBC, importOptions = ImportOption.DoNotIncludeTests.class)
-@ArchTag("lint")
 class JdbcArchitectureTest {
 
     static final String JDBC = ArchitectureTest.BASE + ".internal.jdbc";

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the jar's migrations with the tools that they are written for, while the starter itself creates nothing. */
-@Tag("long")
+@Tag("slow")
 class MigrationsIT {
 
     private final StubCoordinator coordinator = new StubCoordinator();

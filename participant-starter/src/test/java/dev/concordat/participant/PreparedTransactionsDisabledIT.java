@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests PostgreSQL with its default settings, which allow no prepared transactions. */
-@Tag("long")
+@Tag("slow")
 class PreparedTransactionsDisabledIT {
 
     @Test

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a participant's background work: inquiries, leases and database checks. */
-@Tag("long")
+@Tag("slow")
 @Tag("postgresql")
 class RecoveryIT {
 

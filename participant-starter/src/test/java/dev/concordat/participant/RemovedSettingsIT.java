@@ -12,6 +12,7 @@ import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Starts a whole service with properties of 0.11.0. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class RemovedSettingsIT {
 
     @AutoClose

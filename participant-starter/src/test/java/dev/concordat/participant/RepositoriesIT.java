@@ -36,7 +36,7 @@ import org.springframework.web.context.request.ServletWebRequest;
 import org.springframework.web.context.request.WebRequest;
 
 /** Tests unmodified JPA and Data JDBC repositories under their own transaction managers. */
-@Tag("long")
+@Tag("slow")
 class RepositoriesIT {
 
     private static final String WITHOUT_JPA =

@@ -40,12 +40,13 @@ import org.springframework.core.io.ClassPathResource;
  * fails a startup that would otherwise hang.
  */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("long")
+@Tag("slow")
 @Tag("randomized")
 class RestartWithMigrationIT {
 
     /** How long the coordinators do not respond; kept shorter than a real outage to keep the build fast. */
-    private static final Duration DOWNTIME = Duration.ofMillis(Long.getLong("away.millis", 2_000));
+    private static final Duration DOWNTIME =
+            Duration.ofSeconds(Math.min(2L * Integer.getInteger("test.factor", 1), 30));
 
     private static final String TRANSACTION = TransactionId.of(1_700_000_000_000L, new byte[TransactionId.RANDOM_BYTES])
             .value();

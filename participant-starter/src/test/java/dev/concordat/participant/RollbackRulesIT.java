@@ -53,7 +53,7 @@ import org.springframework.web.client.RestClient;
 
 /** Tests which exceptions abort in applications with different transaction configurations, and what their callers get. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("slow")
 class RollbackRulesIT {
 
     private final StubCoordinator coordinator = new StubCoordinator();

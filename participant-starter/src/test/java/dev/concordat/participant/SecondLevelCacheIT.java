@@ -35,7 +35,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 /**
  * Tests that Hibernate's second-level cache holds no data of a branch before its outcome, and no stale data afterwards.
  */
-@Tag("long")
+@Tag("slow")
 class SecondLevelCacheIT {
 
     private static final Duration WAIT_LIMIT = Duration.ofSeconds(20);

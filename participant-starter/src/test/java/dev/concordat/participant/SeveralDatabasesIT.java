@@ -49,7 +49,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Tests one service with many databases on two servers. Each database is a separate resource. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("slow")
 class SeveralDatabasesIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);

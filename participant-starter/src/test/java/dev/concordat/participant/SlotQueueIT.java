@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * Tests a service with no free slot and more waiting callers than web server threads. The only requests that can free
  * slots arrive at the same web server, and must still get a thread.
  */
-@Tag("long")
+@Tag("slow")
 class SlotQueueIT {
 
     private static final int THREADS = 8;

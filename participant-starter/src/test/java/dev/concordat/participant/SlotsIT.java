@@ -29,7 +29,7 @@ import org.junit.jupiter.api.TestInstance;
  * itself fails, and the next call is rejected before it does any work.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("slow")
 class SlotsIT {
 
     private static final String T = TransactionId.of(1_700_000_000_000L, new byte[TransactionId.RANDOM_BYTES])

@@ -37,7 +37,7 @@ import org.springframework.transaction.support.TransactionTemplate;
  * transaction state distinguishes them.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("slow")
 class SuspensionIT {
 
     private final StubCoordinator coordinator = new StubCoordinator();

@@ -23,7 +23,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests a participant's writes outside any global transaction, which are either logged or rejected by the server. */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("long")
+@Tag("slow")
 class WritesOutsideIT {
 
     private final StubCoordinator coordinator = new StubCoordinator();

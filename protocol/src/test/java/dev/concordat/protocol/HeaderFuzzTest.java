@@ -122,7 +122,7 @@ class HeaderFuzzTest {
     }
 
     private static void fuzz(String valid, Check check) {
-        int inputs = Integer.getInteger("fuzz.inputs", 100_000);
+        int inputs = Integer.getInteger("fuzz.inputs", 100_000 * Integer.getInteger("test.factor", 1));
         long first = Long.getLong("fuzz.seed", 1);
         int read = 0;
         for (long seed = first; seed < first + inputs; seed++) {

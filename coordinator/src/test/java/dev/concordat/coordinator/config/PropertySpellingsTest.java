@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that every spelling of every coordinator property is either bound or reported, but never both. */
-@Tag("long")
+@Tag("slow")
 class PropertySpellingsTest {
 
     @Test

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -278,6 +279,7 @@ class SettingsReaderTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("faults")
+    @Tag("slow")
     void errorIsOneParagraphThatNamesTheProperty(Fault fault) {
         assertThatThrownBy(() -> read(fault.properties()))
                 .isInstanceOf(InvalidConfigurationException.class)

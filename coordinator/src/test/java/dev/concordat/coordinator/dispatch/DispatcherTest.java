@@ -43,7 +43,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-@Tag("long")
+@Tag("slow")
 @ResourceLock("applications")
 class DispatcherTest {
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * Measures the leader's memory, in the state and in the plan, per transaction whose two participants are unreachable.
  */
 @Isolated("counts everything that is alive in this JVM")
-@Tag("long")
+@Tag("slow")
 class UndeliveredMemoryTest {
 
     private static final int COUNT = 50_000;

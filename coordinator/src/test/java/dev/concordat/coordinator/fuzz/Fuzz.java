@@ -22,9 +22,9 @@ public final class Fuzz {
         void accept(RandomGenerator random) throws Exception;
     }
 
-    /** Runs the check on {@code usual} inputs, or on {@code fuzz.inputs} if set, and returns the number of inputs. */
+    /** Runs the check on {@code usual} times {@code test.factor} inputs, or on {@code fuzz.inputs}, and returns their number. */
     public static int run(int usual, Check check) {
-        int inputs = Integer.getInteger("fuzz.inputs", usual);
+        int inputs = Integer.getInteger("fuzz.inputs", usual * Integer.getInteger("test.factor", 1));
         long first = Long.getLong("fuzz.seed", 1);
         for (long seed = first; seed < first + inputs; seed++) {
             try {

@@ -1,8 +1,8 @@
 /**
  * Seeded fuzzing: generators of almost valid inputs, and their runner.
  *
- * <p>The fuzzers mutate valid input, and fail if nearly all or nearly none of it is accepted. {@code -Prandomized} runs a
- * million inputs per test. They are seeded rather than coverage-guided, so that a run is reproducible. They generate
+ * <p>The fuzzers mutate valid input, and fail if nearly all or nearly none of it is accepted. {@code -Dtest.factor=N}
+ * multiplies the number of inputs. They are seeded rather than coverage-guided, so that a run is reproducible. They generate
  * neither valid membership changes nor concurrent requests.
  *
  * <ul>

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests three nodes with a real log, each of which writes to the same history while it is the leader. */
 @Timeout(300)
-@Tag("long")
+@Tag("slow")
 class HistoryFailoverIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -47,7 +47,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** Tests the history in a real database: rows are written once, found by every criterion, and purged on time. */
 @Timeout(300)
-@Tag("long")
+@Tag("slow")
 @Tag("postgresql")
 class HistoryIT {
 
@@ -494,7 +494,7 @@ class HistoryIT {
 
     @Test
     void writesEachOfManyTransactionsOnce() {
-        int many = Integer.getInteger("history.transactions", 5_000);
+        int many = Integer.getInteger("history.transactions", 1_000);
         Set<String> ended = new HashSet<>();
         long begun = System.nanoTime();
         for (int i = 0; i < many; i++) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that every finished transaction is written once, despite leader changes, failures and late writers. */
-@Tag("long")
+@Tag("slow")
 class HistoryWriterTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
  * trusts no length, and terminates. Every decoded value survives another round trip.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Tag("long")
+@Tag("slow")
 @Tag("randomized")
 class DecoderFuzzTest {
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fills the heap of a real process, because a thrown {@link OutOfMemoryError} leaves its handler all the memory it wants. */
-@Tag("long")
+@Tag("slow")
 class FullHeapTest {
 
     @TempDir

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the store and the runner while entries are duplicated, calls are lost, nodes race and leaders die. */
@@ -48,6 +49,7 @@ class LraFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void compensatesEachParticipantWithAStatusLinkOnceInReverseOrder() {
         CallbackRunner runner = new CallbackRunner(
                 store, this::unreliableCall, new BackOff(Duration.ofSeconds(1), Duration.ofSeconds(1), random), clock);

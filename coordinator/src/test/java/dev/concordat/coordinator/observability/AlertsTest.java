@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that alerts fire on their intended conditions and link to the runbook. */
-@Tag("long")
+@Tag("slow")
 class AlertsTest {
 
     @Test

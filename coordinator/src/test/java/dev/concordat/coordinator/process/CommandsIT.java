@@ -55,7 +55,7 @@ class CommandsIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void reportsAnErrorInOneLine() throws IOException, InterruptedException {
         assertThat(run("statsu"))
                 .satisfies(commandResult -> assertThat(commandResult.code()).isEqualTo(1))

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests R9 on a real file system: a file size limit makes a write to the log fail (K3, K4). */
-@Tag("long")
+@Tag("slow")
 class FailedWriteIT {
 
     /** In the shell's blocks of 1,024 bytes; more than the log's first segment and less than two. */

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests R3 on a small real file system: work is rejected with 503 long before a write fails, and resumes when space is
  * freed (K3).
  */
-@Tag("long")
+@Tag("slow")
 class FullDiskIT {
 
     private static final int MAX_COMMITS = 2_000;

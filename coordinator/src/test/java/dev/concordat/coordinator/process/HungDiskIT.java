@@ -15,7 +15,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests L8 on a real disk that stops responding: the node halts itself even though its threads are blocked (K2). */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("exhaustive")
+@Tag("campaign")
 class HungDiskIT {
 
     @TempDir

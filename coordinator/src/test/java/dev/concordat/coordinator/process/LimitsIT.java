@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reaches each of the coordinator's limits in limitations.md and architecture.md, with commits running alongside. */
-@Tag("exhaustive")
+@Tag("campaign")
 class LimitsIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(3);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * Checks that the history of a contended lock is linearizable (S26, R12) while the leader of three processes is
  * partitioned, paused and killed. {@code -Dlocks.rounds=N} repeats the faults.
  */
-@Tag("exhaustive")
+@Tag("campaign")
 @Execution(ExecutionMode.CONCURRENT)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the loopback addresses 127.0.0.2 to 127.0.0.4")
 class LockHistoryIT {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a node as in a container with one CPU. {@code LargeBacklogBenchmark} measures the effect on its callers. */
-@Tag("exhaustive")
+@Tag("campaign")
 class OneProcessorIT {
 
     @Test

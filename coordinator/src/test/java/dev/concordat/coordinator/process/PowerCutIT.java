@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which data survives a power failure at the worst moment (S5, S19). Requires root. */
-@Tag("long")
+@Tag("slow")
 class PowerCutIT {
 
     /** More commits than fit into one log segment. */

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * impossible (S18). Also tests members whose version is below the floor.
  */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("exhaustive")
+@Tag("campaign")
 class RollingUpgradeIT {
 
     /** A start from the jar takes 15 s of CPU time, and other tests compete for the CPU. */

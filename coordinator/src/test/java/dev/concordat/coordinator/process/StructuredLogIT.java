@@ -12,7 +12,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Tests that one property makes every log line a JSON object, with the key-values as fields. */
-@Tag("long")
+@Tag("slow")
 class StructuredLogIT {
 
     @Test

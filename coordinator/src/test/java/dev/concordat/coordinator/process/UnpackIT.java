@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the {@code unpack} command, and a node started according to its instructions. In CI, {@code .ci/images} unpacks the jar and starts a node from the result. */
-@Tag("long")
+@Tag("slow")
 class UnpackIT {
 
     private static final Path JAR = Path.of("target", "concordat-coordinator.jar");
@@ -38,7 +38,7 @@ class UnpackIT {
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void nodeStartsWithTheAotCache() throws IOException, InterruptedException {
         Path unpacked = directory.resolve("unpacked");
         Path ofVolume = Files.createDirectories(unpacked.resolve("lost+found"));
@@ -98,7 +98,7 @@ class UnpackIT {
 
     /** The first command is killed before it can stop its node; the second shuts down gracefully. */
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void nextCommandStopsTheNodeLeftByAKilledOne() throws IOException, InterruptedException {
         Path unpacked = directory.resolve("unpacked");
         ProcessHandle left = trainingRun(unpacked, Process::destroyForcibly);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs three processes, whose clocks libfaketime sets wrong. */
-@Tag("exhaustive")
+@Tag("campaign")
 class WrongClockIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(90);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests restoring a lost cluster from a backup. Decisions made after the backup are never guessed (R6). */
 @SequentialApplicationTests
-@Tag("long")
+@Tag("slow")
 class BackupRestoreTest {
 
     private static final String BRANCHES =

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that every invalid request gets the right problem response and stores nothing. */
 @SequentialApplicationTests
-@Tag("regular")
+@Tag("slow")
 class BadInputTest {
 
     private static final String TRANSACTIONS = "/v1/transactions";

@@ -22,14 +22,12 @@ import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** Tests several commits in one request. Each gets its own result, independently of the others and of the request. */
 @SequentialApplicationTests
-@Tag("regular")
 class CommitsTest {
 
     private static final String PREPARED = "[{\"branch\":\"1\",\"participant\":\"bank-a\",\"vote\":\"prepared\"}]";

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests in a browser what operators type and click: searches, tokens, and actions that are refused or fail. */
 @SequentialApplicationTests
-@Tag("long")
+@Tag("slow")
 class ConsoleInputTest {
 
     private static final String OPERATOR = "token-of-alice-1";

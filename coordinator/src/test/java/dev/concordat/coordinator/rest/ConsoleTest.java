@@ -48,7 +48,7 @@ import org.webjars.WebJarVersionLocator;
 
 /** Tests the console in a browser, including keyboard use, a phone screen and dark mode. */
 @SequentialApplicationTests
-@Tag("long")
+@Tag("slow")
 class ConsoleTest {
 
     private static final String OPERATOR = "token-of-alice-1";
@@ -783,7 +783,7 @@ class ConsoleTest {
 
     /** Playwright keeps all tabs visible, like windows side by side. */
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void twentyVisibleTabsAllShowLiveFigures() {
         try (View view = browser.open(OPERATOR, device("phone"))) {
             Page first = view.page();

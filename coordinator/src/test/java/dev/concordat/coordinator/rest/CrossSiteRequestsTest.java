@@ -13,14 +13,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Sends a node without tokens the exact bytes that a local browser sends on behalf of another site's page. */
 @SequentialApplicationTests
-@Tag("regular")
 class CrossSiteRequestsTest {
 
     private static final String FORM = "Content-Type: application/x-www-form-urlencoded";

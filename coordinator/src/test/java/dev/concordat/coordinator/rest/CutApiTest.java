@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests cuts on three nodes and a second cluster, through the API and the {@code snapshot} command. */
 @SequentialApplicationTests
-@Tag("long")
+@Tag("slow")
 class CutApiTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Deadlock detection over HTTP, on a cluster of three whose nodes receive the reports in turn. */
 @SequentialApplicationTests
-@Tag("long")
+@Tag("slow")
 class DeadlockApiTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -37,7 +37,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SequentialApplicationTests
-@Tag("long")
+@Tag("slow")
 @Tag("randomized")
 class EndpointFuzzTest {
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a cluster which starts at the first feature level reaches the floor before its first client notices. */
 @SequentialApplicationTests
-@Tag("long")
+@Tag("slow")
 class FeatureFloorTest {
 
     @TempDir

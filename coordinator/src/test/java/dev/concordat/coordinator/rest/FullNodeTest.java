@@ -24,7 +24,7 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
 
 /** Walks the routes of a node that is low on memory. A new route fails the test until it is listed here. */
 @SequentialApplicationTests
-@Tag("long")
+@Tag("slow")
 class FullNodeTest {
 
     private static final String LRA = "/lra-coordinator";

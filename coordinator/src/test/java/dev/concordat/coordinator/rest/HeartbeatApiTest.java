@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Aborts for silence over HTTP, on a cluster of three whose nodes receive the reports in turn. */
 @SequentialApplicationTests
-@Tag("long")
+@Tag("slow")
 class HeartbeatApiTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(90);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a node's history API, including while the history database is down. */
 @SequentialApplicationTests
 @Timeout(300)
-@Tag("long")
+@Tag("slow")
 class HistoryApiIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @SequentialApplicationTests
 @Timeout(1_800)
-@Tag("exhaustive")
+@Tag("campaign")
 class HistoryLoadIT {
 
     private static final int TRANSACTIONS = Integer.getInteger("history.transactions", 1_000);

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that the most frequent requests bypass Spring MVC and get the same responses as through it. */
 @SequentialApplicationTests
-@Tag("long")
+@Tag("slow")
 class HotCallsTest {
 
     private static final String COMMIT = "/v1/transactions/{id}/commit";

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Locks over HTTP, on one node with named principals. */
 @SequentialApplicationTests
-@Tag("long")
+@Tag("slow")
 class LockApiTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the procedure of deployment.md for a pod that has lost its volume. */
-@Tag("exhaustive")
+@Tag("campaign")
 @Timeout(600)
 class LostVolumeTest {
 

@@ -29,8 +29,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 @SequentialApplicationTests
-@Tag("long")
-@Tag("regular")
 class LraApiTest {
 
     private static final String BASE = "http://balancer.example/lra-coordinator";
@@ -80,7 +78,6 @@ class LraApiTest {
     }
 
     @Test
-    @Tag("smoke")
     void closeCompletesEachParticipantOnceAndThenNotifiesListeners() {
         String lra = start("");
         String links = service.links("a", "compensate", "complete", "after");
@@ -105,6 +102,7 @@ class LraApiTest {
     }
 
     @Test
+    @Tag("slow")
     void aTimeoutCompensatesAClosedNestedLra() {
         String parent = start("?TimeLimit=" + Long.MAX_VALUE);
         String child = start("?ParentLRA=" + encode(encode(parent)));
@@ -121,6 +119,7 @@ class LraApiTest {
     }
 
     @Test
+    @Tag("slow")
     void anAsynchronousCompensationKeepsItsTurnAcrossARestart() throws IOException {
         String lra = start("");
         put(lra, service.url("a"));
@@ -141,6 +140,7 @@ class LraApiTest {
     }
 
     @Test
+    @Tag("slow")
     void aNodeWithoutTheSettingServesNoApiButFinishesStoredLras() throws IOException {
         String lra = start("");
         put(lra, service.links("a", "compensate", "after"));
@@ -162,6 +162,7 @@ class LraApiTest {
     }
 
     @Test
+    @Tag("slow")
     void aRedirectIsNotFollowedButAParticipantCanReplaceItsLinks() {
         String lra = start("");
         String recovery = put(lra, service.links("old", "compensate"));
@@ -178,6 +179,7 @@ class LraApiTest {
     }
 
     @Test
+    @Tag("slow")
     void anOperatorAbandonsAParticipantAndDeletesTheFailedLra() {
         String lra = start("");
         String failed = BASE + "/recovery/" + encode(lra);
@@ -219,6 +221,7 @@ class LraApiTest {
     }
 
     @Test
+    @Tag("slow")
     void enforcesRolesAndOwnership() {
         String lra = start("");
         String links = service.links("a", "compensate");
@@ -245,6 +248,7 @@ class LraApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"complete", "status", "forget", "after", "leave"})
+    @Tag("slow")
     void everyLinkMustBeAllowed(String relation) {
         String lra = start("");
         String allowed = service.links("a", "compensate");
@@ -283,6 +287,7 @@ class LraApiTest {
     }
 
     @Test
+    @Tag("slow")
     void theLocationOfACompletionDoesNotConfirmACompensation() {
         String parent = start("");
         String child = start("?ParentLRA=" + encode(parent));
@@ -303,6 +308,7 @@ class LraApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/lra/unknown-job", "/not-allowed", "not a URL", "stopped"})
+    @Tag("slow")
     void anUnusableLocationIsReplacedByThatOfTheRepeatedCall(String location) throws IOException {
         String lra = start("");
         put(lra, service.links("a", "compensate"));
@@ -321,6 +327,7 @@ class LraApiTest {
     }
 
     @Test
+    @Tag("slow")
     void aClientMayAppendToANestedIdAsCamelDoes() {
         String parent = start("");
         String expiring = start("?ParentLRA=" + encode(parent));
@@ -337,6 +344,7 @@ class LraApiTest {
     }
 
     @Test
+    @Tag("slow")
     void theNestedRoutesReturnAParticipantStatus() {
         String child = start("?ParentLRA=" + encode(start("")));
         String nested = BASE + "/nested/" + encode(encode(child));
@@ -399,6 +407,7 @@ class LraApiTest {
     }
 
     @Test
+    @Tag("slow")
     void theGaugesShowABlockedAndThenFailedLra() {
         String lra = start("");
         String recovery = put(lra, service.links("a", "compensate"));

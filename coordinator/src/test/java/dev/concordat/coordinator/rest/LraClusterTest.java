@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests LRAs on followers, across a failover and a restore, and at the limits that need many requests. */
 @SequentialApplicationTests
-@Tag("exhaustive")
+@Tag("campaign")
 class LraClusterTest {
 
     private static final String API = "/lra-coordinator";

@@ -19,7 +19,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Tests the operator's HTTP API for cluster membership. */
 @SequentialApplicationTests
-@Tag("long")
+@Tag("slow")
 class MembersApiTest {
 
     @TempDir

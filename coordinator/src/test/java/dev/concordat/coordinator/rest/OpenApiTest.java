@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
@@ -30,7 +29,6 @@ import tools.jackson.databind.node.ObjectNode;
  * regenerates it. {@link RunningNode} checks the responses of all other tests against that file.
  */
 @SequentialApplicationTests
-@Tag("regular")
 class OpenApiTest {
 
     @TempDir

@@ -35,7 +35,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Tests the operator's commands against a running node. */
-@Tag("long")
+@Tag("slow")
 class OperatorShellTest {
 
     private static final JsonMapper JSON = new JsonMapper();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what the API and the command line show of labels, steps and operator actions, on a node without tokens or a history. */
 @SequentialApplicationTests
-@Tag("regular")
+@Tag("slow")
 class OperatorViewsApiTest {
 
     @TempDir

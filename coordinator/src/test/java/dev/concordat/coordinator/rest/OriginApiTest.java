@@ -15,7 +15,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Tests that a record has its transaction's name, its initiator and the cause of an abort. */
 @SequentialApplicationTests
-@Tag("regular")
+@Tag("slow")
 class OriginApiTest {
 
     private static final String PLACE = "\"Orders.place\";initiator=\"orders\"";

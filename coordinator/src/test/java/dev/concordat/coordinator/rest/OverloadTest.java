@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that an overloaded node rejects requests quickly, before any decision, and closes no connection. */
 @SequentialApplicationTests
-@Tag("long")
+@Tag("slow")
 class OverloadTest {
 
     private static final String BEGIN = "{\"timeout\":\"PT10S\"}";

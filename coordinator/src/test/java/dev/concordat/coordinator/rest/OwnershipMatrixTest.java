@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Walks every route with every role against own, foreign and ownerless transactions (S25). */
 @SequentialApplicationTests
-@Tag("long")
+@Tag("slow")
 class OwnershipMatrixTest {
 
     private static final List<String> OUTSIDERS = List.of("client", "participant", "both");

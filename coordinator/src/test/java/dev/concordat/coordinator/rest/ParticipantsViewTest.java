@@ -15,11 +15,9 @@ import dev.concordat.protocol.Vote;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the view of a participant, which is derived from the log so that it is the same on every node. */
-@Tag("regular")
 class ParticipantsViewTest {
 
     private static final ParticipantName BANK = new ParticipantName("bank");

@@ -33,7 +33,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Tests delivery by polling on three nodes, as an instance in any language uses it. */
 @SequentialApplicationTests
-@Tag("long")
+@Tag("slow")
 class PollApiTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a poll is recorded that waits for a leader and then fails. */
 @SequentialApplicationTests
-@Tag("long")
+@Tag("slow")
 class PollMetricsTest {
 
     @TempDir

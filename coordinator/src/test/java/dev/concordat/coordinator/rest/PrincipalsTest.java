@@ -23,7 +23,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Tests over HTTP which principal may act on which transaction. */
 @SequentialApplicationTests
-@Tag("regular")
+@Tag("slow")
 class PrincipalsTest {
 
     private static final String LIST =

@@ -33,7 +33,7 @@ import tools.jackson.databind.node.ObjectNode;
  * the open transactions. The node's clock continues from the time at which the release stopped, so nothing has expired.
  */
 @SequentialApplicationTests
-@Tag("long")
+@Tag("slow")
 class ReleasedDataTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

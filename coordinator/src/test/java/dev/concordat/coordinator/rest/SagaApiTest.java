@@ -19,13 +19,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests sagas through the API and the operator's commands of a running node. */
 @SequentialApplicationTests
-@Tag("regular")
 class SagaApiTest {
 
     private static final String STEP = "{\"branch\":\"1\",\"participant\":\"shop\",\"kind\":\"step\"}";

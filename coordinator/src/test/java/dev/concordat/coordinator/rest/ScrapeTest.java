@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the data that a node exposes to Prometheus and the flight recorder. */
 @SequentialApplicationTests
-@Tag("regular")
+@Tag("slow")
 class ScrapeTest {
 
     @TempDir

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +22,6 @@ import tools.jackson.databind.JsonNode;
 
 /** Tests every role against every OpenAPI operation. */
 @SequentialApplicationTests
-@Tag("regular")
 class SecurityMatrixTest {
 
     /** The roles allowed for each OpenAPI operation: client, participant or viewer. An operator is always allowed. */

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the code blocks of {@code docs/operating/security.md} verbatim, and checks their results. */
 @SequentialApplicationTests
-@Tag("long")
+@Tag("slow")
 class SecurityPageTest {
 
     private static final Path PAGE = Path.of("..", "docs", "operating", "security.md");

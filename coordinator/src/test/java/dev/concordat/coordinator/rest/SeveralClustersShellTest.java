@@ -23,7 +23,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Tests the operator's commands against two running clusters. */
-@Tag("long")
+@Tag("slow")
 class SeveralClustersShellTest {
 
     @TempDir

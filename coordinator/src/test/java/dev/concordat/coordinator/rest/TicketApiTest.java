@@ -23,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the requests of a plain REST caller, and those that services send for it. */
 @SequentialApplicationTests
-@Tag("regular")
 class TicketApiTest {
 
     private static final int RATE_LIMIT = 200;
@@ -94,6 +93,7 @@ class TicketApiTest {
     }
 
     @Test
+    @Tag("slow")
     void checksDoNotUseUpTheRateLimit() {
         assertThat(IntStream.range(0, 4 * RATE_LIMIT).parallel().mapToObj(number -> check(TicketContext.newTicket())
                         .status()))

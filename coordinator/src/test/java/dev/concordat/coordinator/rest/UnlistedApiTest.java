@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the list of the branches that a commit has omitted, in a cluster. */
 @SequentialApplicationTests
-@Tag("long")
+@Tag("slow")
 class UnlistedApiTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -18,10 +18,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("regular")
 class ViewMapperTest {
 
     private static final LogTime NOW = new LogTime(System.currentTimeMillis());

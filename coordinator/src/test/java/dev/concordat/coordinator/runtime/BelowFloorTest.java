@@ -19,12 +19,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests a node whose cluster is held below the floor by a member with an older version. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class BelowFloorTest {
 
     private final RuntimeFixture fixture = new RuntimeFixture(CoordinatorState.empty());

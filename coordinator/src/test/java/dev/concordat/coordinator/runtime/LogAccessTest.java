@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,7 @@ class LogAccessTest {
     }
 
     @Test
+    @Tag("slow")
     void retriesWithPausesUntilTheTimeoutWithoutALeader() {
         UnavailableException refused = new UnavailableException("no leader", null);
         LogAccess access = over(CompletableFuture.failedFuture(refused), TIMEOUT);

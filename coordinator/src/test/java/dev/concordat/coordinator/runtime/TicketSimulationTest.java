@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks that a commit contains exactly the calls that it counts (R18), and that the check detects each broken rule. */
+@Tag("slow")
 class TicketSimulationTest {
 
     private static final int SEEDS = Integer.getInteger("concordat.tickets", 4_000);

@@ -26,10 +26,10 @@ import org.junit.jupiter.params.provider.EnumSource;
  *
  * <p>Each mutation runs at the seed listed in simulation-mutants.txt. If it is not detected there, the test
  * searches from seed 0 and fails with the row to write, because searching in every build would take minutes. {@code
- * -Dsimulation.search=true} and the randomized profile search for all mutations.
+ * -Dsimulation.search=true} and a {@code test.factor} above 1 search for all mutations.
  */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("long")
+@Tag("slow")
 @Tag("randomized")
 class SimulationMutantTest {
 
@@ -38,7 +38,8 @@ class SimulationMutantTest {
     private static final Pattern ROW = Pattern.compile("\\| `([A-Z_]+)` \\| (\\d+) \\| (.+) \\|");
 
     private static final Map<String, Row> TABLE = table();
-    private static final boolean SEARCH = Boolean.getBoolean("simulation.search") || Boolean.getBoolean("randomized");
+    private static final boolean SEARCH =
+            Boolean.getBoolean("simulation.search") || Integer.getInteger("test.factor", 1) > 1;
 
     private record Row(int seed, String detectedBy) {}
 

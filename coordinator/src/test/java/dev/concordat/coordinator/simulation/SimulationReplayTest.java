@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that a seed produces the same run in every process. Otherwise a violation could not be replayed. */
-@Tag("long")
+@Tag("slow")
 class SimulationReplayTest {
 
     private static final int SEEDS = 50;

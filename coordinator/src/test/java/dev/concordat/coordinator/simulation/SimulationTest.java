@@ -19,6 +19,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("randomized")
+@Tag("slow")
 class SimulationTest {
 
     /** The number of seeds in CI. With fewer, even common coverage goals may be missed. */
@@ -41,7 +42,7 @@ class SimulationTest {
             System.out.println("seed " + seed + ": " + Simulation.run(seed, new Coverage()));
             return;
         }
-        int seeds = Integer.getInteger("simulation.seeds", DEFAULT_SEEDS);
+        int seeds = Integer.getInteger("simulation.seeds", DEFAULT_SEEDS * Integer.getInteger("test.factor", 1));
         long first = Long.getLong("simulation.first", FIRST);
         long begin = System.nanoTime();
         Coverage coverage = runSeeds(first, seeds);

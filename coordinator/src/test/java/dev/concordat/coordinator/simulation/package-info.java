@@ -6,7 +6,7 @@
  * finish within the liveness bounds, and no state may remain after the retention period.
  *
  * <pre>
- * mvn -Prandomized -pl coordinator -am test -Dtest=SimulationTest -Dsimulation.seeds=1000000 -Dsimulation.first=100000
+ * mvn -pl coordinator -am test -Dtest=SimulationTest -Dtest.factor=500 -Dsimulation.first=100000 -Dsimulation.threads=2 -Dunit.jvm=
  * </pre>
  *
  * <p>The state machine, the codecs, group commit, every plan and the starter's {@code branch} and {@code request}
@@ -41,7 +41,7 @@
  *   <li>S16 and S17 exempt only branches that a database failover lost.
  * </ul>
  *
- * <p>{@code mvn verify} runs 200 seeds. CI runs 2,000 and continues, up to 20,000, until it has reached every coverage
+ * <p>CI runs 2,000 seeds and continues, up to 20,000, until it has reached every coverage
  * goal in {@code CoverageGoal} and every {@code CrashPoint}. {@code SimulationReplayTest} verifies that a seed is
  * reproducible and holds the regression seeds. Client requests to coordinators are never duplicated, because neither
  * TCP nor the starter repeats a POST; a proxy must not repeat one either.

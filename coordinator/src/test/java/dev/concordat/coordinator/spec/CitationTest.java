@@ -20,12 +20,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Checks that every citation in code and documentation resolves within this repository. */
-@Tag("lint")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CitationTest {
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the grants in crowded random queues with those of {@link ReferenceBlockers}, the rule of level 6. */
-@Tag("long")
+@Tag("slow")
 class LockOrderTest {
 
     private static final int SEEDS = Integer.getInteger("locks.seeds", 100);

@@ -3,12 +3,10 @@ package dev.concordat.coordinator.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks that random runs detect every mutant. A run that missed a broken rule would prove nothing. */
-@Tag("regular")
 class MutantTest {
 
     private static final int MAX_SEEDS = 2_000;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the limit on the names in summaries. {@link SummariesTest} measures the heap. */
-@Tag("regular")
+@Tag("slow")
 class SharedOutlinesTest {
 
     private static final int COUNT = 40_000;

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * replies as the full transaction.
  */
 @Isolated("counts everything that is alive in this JVM")
-@Tag("long")
+@Tag("slow")
 class SummariesTest {
 
     private static final List<BranchSpec> BRANCHES = List.of(prepared("1"), prepared("2"));

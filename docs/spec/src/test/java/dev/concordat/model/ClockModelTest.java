@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the model of log time satisfies its properties, and that each broken rule violates one. */
-@Tag("long")
+@Tag("slow")
 class ClockModelTest {
 
     @ParameterizedTest
@@ -21,7 +21,7 @@ class ClockModelTest {
         assertThat(result.distinct()).isGreaterThan(1_000);
     }
 
-    @Tag("exhaustive")
+    @Tag("campaign")
     @ParameterizedTest
     @CsvSource({
         "trusts the leader, {1}, MinorityHasNoEffect",

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CutModelTest {
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void everyReadIsConsistent() throws Exception {
         SearchResult result = check(Configuration.NONE);
 
@@ -22,7 +22,7 @@ class CutModelTest {
     }
 
     @ParameterizedTest
-    @Tag("exhaustive")
+    @Tag("campaign")
     @ValueSource(
             strings = {
                 "skips the drain",

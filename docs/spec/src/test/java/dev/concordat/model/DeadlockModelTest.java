@@ -14,26 +14,26 @@ class DeadlockModelTest {
     private static final String SAFETY = "INVARIANTS VictimsHadACycle OneVictim PROPERTY DecisionsAreFinal";
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void everyCycleOfTwoIsBrokenByOneVictim() throws Exception {
         assertSound(check(2, false, Configuration.NONE, SAFETY + " EveryCycleIsBroken"));
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void everyVictimAmongThreeHadACycleOfItsOwn() throws Exception {
         assertSound(check(3, false, Configuration.NONE, SAFETY));
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void wrongEdgeCanCostAnAbortButChangesNoDecision() throws Exception {
         assertSound(check(2, true, Configuration.NONE, "PROPERTY DecisionsAreFinal"));
         assertThat(check(2, true, Configuration.NONE, SAFETY).violated()).isEqualTo("VictimsHadACycle");
     }
 
     @ParameterizedTest
-    @Tag("exhaustive")
+    @Tag("campaign")
     @CsvSource({
         "confirms at first sight, INVARIANT VictimsHadACycle, VictimsHadACycle",
         "trusts the order of arrival, INVARIANT VictimsHadACycle, VictimsHadACycle",

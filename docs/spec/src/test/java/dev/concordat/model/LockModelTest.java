@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that the model of locks satisfies its properties, and that each broken rule violates one. */
-@Tag("long")
+@Tag("slow")
 class LockModelTest {
 
     private static final String MODULE = "Locks.tla";
@@ -23,7 +23,7 @@ class LockModelTest {
         assertThat(result.distinct()).isGreaterThan(10_000);
     }
 
-    @Tag("exhaustive")
+    @Tag("campaign")
     @ParameterizedTest
     @CsvSource({
         "releases at the decision, INVARIANT, Isolation",

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * sequential, which leaves a core to the modules that are built concurrently.
  */
 @Tag("randomized")
-@Tag("long")
+@Tag("slow")
 class ModelTest {
 
     /** Actions that only broken rules enable; they are not part of the protocol. */
@@ -43,7 +43,7 @@ class ModelTest {
         assertSatisfied(baselineConfiguration);
     }
 
-    @Tag("exhaustive")
+    @Tag("campaign")
     @ParameterizedTest
     @MethodSource("largeConfigurations")
     void largeConfigurationSatisfiesItsProperties(BaselineConfiguration baselineConfiguration) throws Exception {
@@ -53,7 +53,8 @@ class ModelTest {
     static Stream<BaselineConfiguration> largeConfigurations() {
         Set<String> smaller = Set.of("ALONE", "HELD_ENDS", "CARRIED", "HELD", "LIVE", "DECIDED");
         return Stream.of(BaselineConfiguration.values())
-                .filter(each -> !smaller.contains(each.name()) && (!each.isLong() || Boolean.getBoolean("randomized")));
+                .filter(each ->
+                        !smaller.contains(each.name()) && (!each.isLong() || Integer.getInteger("test.factor", 1) > 1));
     }
 
     private static void assertSatisfied(BaselineConfiguration baselineConfiguration) throws Exception {
@@ -81,7 +82,7 @@ class ModelTest {
 
     @ParameterizedTest
     @EnumSource(ModelMutant.class)
-    @Tag("exhaustive")
+    @Tag("campaign")
     void aBrokenRuleViolatesItsProperty(ModelMutant rule) throws Exception {
         SearchResult result = Tlc.check(rule.configuration(), false);
         report(rule.name(), result);

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that the model of receipts satisfies its properties, and that each broken rule violates one. */
-@Tag("long")
+@Tag("slow")
 class ReceiptModelTest {
 
     @Test
@@ -20,7 +20,7 @@ class ReceiptModelTest {
         assertThat(result.distinct()).isGreaterThan(1_000);
     }
 
-    @Tag("exhaustive")
+    @Tag("campaign")
     @ParameterizedTest
     @CsvSource({
         "compares nothing, OnlyAcceptedWork",

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that the model of sagas satisfies its properties, and that each broken rule violates one. */
-@Tag("long")
+@Tag("slow")
 class SagaModelTest {
 
     private static final String MODULE = "Sagas.tla";
@@ -24,7 +24,7 @@ class SagaModelTest {
         assertThat(result.distinct()).isGreaterThan(5_000);
     }
 
-    @Tag("exhaustive")
+    @Tag("campaign")
     @ParameterizedTest
     @CsvSource({
         "confirms a step without a vote, Atomicity",

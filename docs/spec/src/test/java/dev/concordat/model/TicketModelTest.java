@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that the model of a caller with a ticket satisfies its properties, and that each broken rule violates one. */
-@Tag("long")
+@Tag("slow")
 class TicketModelTest {
 
     @Test
@@ -21,7 +21,7 @@ class TicketModelTest {
         assertThat(result.distinct()).isGreaterThan(50_000);
     }
 
-    @Tag("exhaustive")
+    @Tag("campaign")
     @ParameterizedTest
     @CsvSource({
         "has no count in the log, OnlyAcceptedWork",

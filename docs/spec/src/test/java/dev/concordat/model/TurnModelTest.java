@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the model of suspension satisfies its properties, and that each broken rule violates one. */
-@Tag("long")
+@Tag("slow")
 class TurnModelTest {
 
     private static final String FAILING = "Requests = 3 Marking = {} Strangers = {} Failing = {1, 2, 3}";
@@ -25,7 +25,7 @@ class TurnModelTest {
         assertThat(result.distinct()).isGreaterThan(1_000);
     }
 
-    @Tag("exhaustive")
+    @Tag("campaign")
     @ParameterizedTest
     @CsvSource({
         "resumes any turn, NoLostTurn",
@@ -50,7 +50,7 @@ class TurnModelTest {
         assertThat(result.distinct()).isGreaterThan(1_000);
     }
 
-    @Tag("exhaustive")
+    @Tag("campaign")
     @ParameterizedTest
     @ValueSource(
             strings = {

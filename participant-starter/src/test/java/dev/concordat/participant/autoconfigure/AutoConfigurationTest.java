@@ -22,6 +22,7 @@ import java.util.Objects;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -198,6 +199,7 @@ class AutoConfigurationTest {
     }
 
     @Test
+    @Tag("slow")
     void everyDataSourceIsEnlistedUnlessExcluded() {
         configured
                 .withBean("first", DataSource.class, AutoConfigurationTest::unreachable)
@@ -296,6 +298,7 @@ class AutoConfigurationTest {
     }
 
     @Test
+    @Tag("slow")
     void templateOnAnUnwrappedDataSourceFailsStartup() {
         DataSource pool = foreign();
         configured
@@ -369,6 +372,7 @@ class AutoConfigurationTest {
     }
 
     @Test
+    @Tag("slow")
     void beanMethodOfALiteConfigurationIsNotInvokedAgain() {
         configured.withUserConfiguration(LiteConfiguration.class).run(context -> assertThat(context)
                 .hasNotFailed());
@@ -393,6 +397,7 @@ class AutoConfigurationTest {
     }
 
     @Test
+    @Tag("slow")
     void dataSourceThatIsNoAutowireCandidateParticipates() {
         configured
                 .withBean("only", DataSource.class, AutoConfigurationTest::unreachable, definition -> {

@@ -54,7 +54,7 @@ import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /** Tests that client beans propagate the transaction however they were created. */
-@Tag("long")
+@Tag("slow")
 class ClientBeansTest {
 
     private static final String SERVICE = "http://hotels/rooms";

@@ -21,7 +21,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Tests that a method that returns before all participants have committed is logged and counted. */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("long")
+@Tag("slow")
 class IncompleteCommitsTest {
 
     private static final String METRIC = "concordat.commits.incomplete";

@@ -21,6 +21,7 @@ import java.util.Objects;
 import javax.sql.DataSource;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -56,6 +57,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** Tests that the beans that the starter wraps keep their classes, and still participate. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class InjectionByClassIT {
 
     private final Database database = PostgresServer.shared().createDatabase();

@@ -28,6 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -197,6 +198,7 @@ class RemovedInterceptorsTest {
     }
 
     @Test
+    @Tag("slow")
     void intactClientsDoNotWarn(CapturedOutput output) {
         run(beans -> {
             RestClient.Builder clients =

@@ -53,7 +53,7 @@ import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
 
 /** Tests the settings of several clusters, the choice among them, and the routing of calls and inquiries. */
-@Tag("long")
+@Tag("slow")
 class SeveralClustersTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -17,7 +17,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Tests that a service does not use coordinators that have each formed a single-node cluster. */
-@Tag("long")
+@Tag("slow")
 class SplitClusterTest {
 
     private static final TransactionId ID = new TransactionId("01ARZ3NDEKTSV4RRFFQ69G5FAV");

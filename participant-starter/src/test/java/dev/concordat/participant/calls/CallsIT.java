@@ -45,6 +45,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -214,6 +215,7 @@ class CallsIT {
 
         /** Each call prepares a branch of its own. */
         @Nested
+        @Tag("slow")
         class WithEarlyPrepare {
 
             @BeforeEach
@@ -351,6 +353,7 @@ class CallsIT {
 
         @Nested
         @SuppressWarnings("JUnitMethodInvoked") // Repeats some of the enclosing tests in this mode.
+        @Tag("slow")
         class WithEarlyPrepare {
 
             @BeforeEach
@@ -387,6 +390,7 @@ class CallsIT {
     }
 
     @Nested
+    @Tag("slow")
     class Redirects {
 
         private RestClient client(String kind) {
@@ -530,6 +534,7 @@ class CallsIT {
         /** Each hop is a branch, whose vote is in its response. */
         @Nested
         @SuppressWarnings("JUnitMethodInvoked") // Repeats some of the enclosing tests in this mode.
+        @Tag("slow")
         class WithEarlyPrepare {
 
             @BeforeEach
@@ -634,6 +639,7 @@ class CallsIT {
         }
 
         @Test
+        @Tag("slow")
         void staysAtomicWhenThreadsShareIt() throws Exception {
             ExecutorService threads = Executors.newCachedThreadPool();
             try (SharedClients clients = new SharedClients(travel, hotel)) {
@@ -728,6 +734,7 @@ class CallsIT {
         /** Each call is a branch, whose vote is in its response. */
         @Nested
         @SuppressWarnings("JUnitMethodInvoked") // Repeats some of the enclosing tests in this mode.
+        @Tag("slow")
         class WithEarlyPrepare {
 
             @BeforeEach
@@ -787,6 +794,7 @@ class CallsIT {
 
     /** The caller lists 127.0.0.1, so the same hotel is unlisted under the name localhost. */
     @Nested
+    @Tag("slow")
     class UnlistedHost {
 
         private String unlisted(String path) {
@@ -838,6 +846,7 @@ class CallsIT {
                     "/global/write",
                     "/cached/a"
                 })
+        @Tag("slow")
         void writeIsRejectedAndAbortsTheCallerEvenIfCaught(String path) {
             assertAborts(() -> call(unlisted(path)));
         }

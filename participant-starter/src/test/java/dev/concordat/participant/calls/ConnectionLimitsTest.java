@@ -40,6 +40,7 @@ import org.apache.hc.core5.http.ConnectionRequestTimeoutException;
 import org.apache.hc.core5.util.Timeout;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +65,7 @@ import reactor.netty.resources.ConnectionProvider;
 
 /** Tests how many calls the clients from Spring Boot's builders send concurrently, inside and outside of transactions. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class ConnectionLimitsTest {
 
     /** More than the default limits of Apache's and Jetty's clients. */

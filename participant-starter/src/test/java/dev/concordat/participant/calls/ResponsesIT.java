@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a participant's response for each way that a handler can produce it, and for repeated requests. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("slow")
 class ResponsesIT {
 
     private static final TransactionIds IDS =

@@ -28,7 +28,7 @@ import org.springframework.transaction.UnexpectedRollbackException;
  * position.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("slow")
 class AnnotationMatrixIT {
 
     /** The beans and state that a cell may use. */

@@ -39,7 +39,6 @@ import reactor.core.scheduler.Schedulers;
 /** Tests the rejection of work that has lost its transaction context or could leave the transaction, and what still works. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(60)
-@Tag("long")
 class LostContextIT {
 
     private RunningMatrix matrix;
@@ -87,6 +86,7 @@ class LostContextIT {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void rejectsWritesAndCallsWithoutAnyOpenTransaction(Runner runner) {
         assertRejected(on(runner, () -> ledger.write("a")), "Ledger.write(");
         assertRejected(on(runner, () -> ledger.writeBare("b")), "Ledger.writeBare(");
@@ -97,6 +97,7 @@ class LostContextIT {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void abortLeavesNothingOfATaskWithoutTheContext(Runner runner) {
         assertThatThrownBy(() -> global.alone(() -> {
                     assertRejected(on(runner, () -> ledger.write("a")), "Ledger.write(");
@@ -110,7 +111,6 @@ class LostContextIT {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("smoke")
     void allowsReadsBothRemediesAndOwnTransactions(Runner runner) {
         JdbcTemplate jdbc = matrix.bean(JdbcTemplate.class);
 
@@ -135,7 +135,6 @@ class LostContextIT {
     }
 
     @Test
-    @Tag("smoke")
     void rejectsAFutureOnItsOwnThread() {
         Executor threadPerTask = task -> new Thread(task).start();
 
@@ -228,6 +227,7 @@ class LostContextIT {
     }
 
     @Test
+    @Tag("slow")
     void knownThreadsMayWrite() throws Exception {
         call("request");
         around.async(() -> ledger.write("async")).join();
@@ -277,6 +277,7 @@ class LostContextIT {
     }
 
     @Test
+    @Tag("slow")
     void subscriptionParticipatesAndIsAwaited() {
         global.alone(() -> slowWrite("committed").subscribe());
         CountDownLatch done = new CountDownLatch(1);
@@ -291,6 +292,7 @@ class LostContextIT {
     }
 
     @Test
+    @Tag("slow")
     void subscriptionThatBypassesReactorsHookParticipatesAndIsAwaited() {
         Mono<String> assembledOutside = twoCalls();
         List<Runnable> subscriptions = List.of(
@@ -375,6 +377,7 @@ class LostContextIT {
     }
 
     @Test
+    @Tag("slow")
     void nextItemOfABatchDoesNotCountAsARetry() {
         assertThatThrownBy(() -> global.alone(() -> {
                     Runnable item = failingOnce();

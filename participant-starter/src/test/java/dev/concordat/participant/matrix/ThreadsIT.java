@@ -51,7 +51,7 @@ import reactor.core.scheduler.Schedulers;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(60)
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("long")
+@Tag("slow")
 class ThreadsIT {
 
     private RunningMatrix matrix;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs an initiator in a JVM that has only Spring MVC, RestClient, an unused JDBC driver, the starter and their dependencies. */
-@Tag("long")
+@Tag("slow")
 class NoDatabaseIT {
 
     private static final Pattern JARS =

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests one-phase commit in MariaDB or MySQL. */
-@Tag("long")
+@Tag("slow")
 @Tag("mysql")
 class XaOnePhaseIT extends OnePhaseContract {
 

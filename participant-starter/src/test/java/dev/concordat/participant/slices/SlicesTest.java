@@ -24,7 +24,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Tests an application that uses PostgreSQL in production and replaces it with an embedded database in its tests. */
-@Tag("long")
+@Tag("slow")
 class SlicesTest {
 
     private static final String PRODUCTION =

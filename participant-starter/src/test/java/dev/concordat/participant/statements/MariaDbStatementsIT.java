@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Timeout;
 /** Runs the contracts of this package on MariaDB. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
-@Tag("long")
+@Tag("slow")
 class MariaDbStatementsIT {
 
     private final StatementsService service = new StatementsService(false);

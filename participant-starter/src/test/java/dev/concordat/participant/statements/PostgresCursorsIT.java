@@ -22,7 +22,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /** Tests cursors and long loops. It prefers an installed server, because 14 and 15 need a check of each query. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(300)
-@Tag("long")
+@Tag("slow")
 @Tag("postgresql")
 class PostgresCursorsIT {
 

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -139,6 +140,7 @@ abstract class SessionLocksContract {
     }
 
     @Test
+    @Tag("slow")
     void lockEndsAfterTheTimeoutIfNoOutcomeArrives() throws Exception {
         service.new Caller(TestRules.EARLY_PREPARE, Duration.ofSeconds(1))
                 .call(() -> service.local.executeWithoutResult(status -> lockAndWrite(service.jdbc)));
@@ -165,6 +167,7 @@ abstract class SessionLocksContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void lockEndsAfterADeadlock(boolean early) throws Exception {
         add(service.plain("main"), "0");
         add(service.plain("main"), "1");

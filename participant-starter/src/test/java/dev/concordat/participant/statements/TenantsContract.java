@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -89,6 +90,7 @@ abstract class TenantsContract {
 
     @ParameterizedTest
     @MethodSource("waysAndPools")
+    @Tag("slow")
     void eachCallRunsAsItsTenantAndSeesItsWrites(Way way, String pool) throws Exception {
         use(way, pool);
         // InnoDB locks the gaps around equal keys that earlier cases have deleted.
@@ -118,6 +120,7 @@ abstract class TenantsContract {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void poolKeepsItsSessionsAsTheyWere(Way way) throws Exception {
         use(way, "main");
         List<String> before = sessions();

@@ -79,7 +79,7 @@
  *       reach the addressed node's state machine. {@code RatisRelay} uses them to relay polls.
  *   <li>Check the directory names and the order of steps that {@code SnapshotDirectories} describes.
  *   <li>Check the defaults that {@code RaftSettings} overrides.
- *   <li>Run {@code mvn -Plong verify} and {@code mvn -Pcrash verify} as root.
+ *   <li>Run {@code mvn -Pslow verify} and {@code .ci/release crash} as root.
  * </ol>
  */
 @NullMarked

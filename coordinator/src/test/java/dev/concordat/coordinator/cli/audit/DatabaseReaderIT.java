@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests reading a real database, including how results beyond the limits are reported. */
 @Timeout(60)
 @Tag("postgresql")
+@Tag("slow")
 class DatabaseReaderIT {
 
     private static final Path FENCE =

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
+@Tag("slow")
 class ClusterClientTest {
 
     private static final TransactionId ID = new TransactionId("01M7Z66XP0TCR9DVA21MSKNSQF");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a follower acknowledges only entries that it has stored, because the leader relies on that. */
-@Tag("long")
+@Tag("slow")
 class AcknowledgedAppendTest {
 
     private static final long TERM = 1;

@@ -13,11 +13,9 @@ import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.RaftException;
 import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that an append with an unknown outcome is never reported as refused. */
-@Tag("regular")
 class AppendAttemptTest {
 
     private static final RaftGroupMemberId MEMBER =

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests restoring from a backup. An interrupted restore is repeated or refused, and never mistaken for a valid log. */
 @SequentialClusterTests
-@Tag("long")
+@Tag("slow")
 class BackupRestorerTest {
 
     private static final LogTime LOST_UNTIL = new LogTime(System.currentTimeMillis() + 300_000);

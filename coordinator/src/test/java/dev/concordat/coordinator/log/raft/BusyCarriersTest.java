@@ -25,7 +25,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * a process of its own, because it occupies all carriers.
  */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("long")
+@Tag("slow")
 class BusyCarriersTest {
 
     private static final int CARRIERS = 2;
@@ -44,7 +44,7 @@ class BusyCarriersTest {
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void nodeHaltsIfTheOwnerOfItsLockNeverGetsACarrier() throws Exception {
         run(Scenario.STUCK_OWNER);
     }

@@ -19,9 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Starts three nodes concurrently on empty directories, {@code cold.starts} times. Election timeouts far below the default
  * stand in for a busy machine, so that many starts take several terms.
  */
-@EnabledIfSystemProperty(named = "randomized", matches = "true")
+@EnabledIfSystemProperty(named = "test.factor", matches = "[2-9]|\\d{2,}")
 @Tag("randomized")
-@Tag("regular")
 class ColdStartSoakTest {
 
     private static final int STARTS = Integer.getInteger("cold.starts", 200);

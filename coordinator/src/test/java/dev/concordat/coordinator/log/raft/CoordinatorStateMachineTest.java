@@ -40,7 +40,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("regular")
 class CoordinatorStateMachineTest {
 
     private static final Instant NOW = Instant.ofEpochMilli(1_790_000_000_000L);
@@ -89,6 +88,7 @@ class CoordinatorStateMachineTest {
     }
 
     @Test
+    @Tag("slow")
     void leaderIsNotReadyUntilAMajorityHasConfirmedItsTime() {
         ClusterClock clock = new ClusterClock(InstantSource.fixed(NOW));
         EntryPreprocessor leader = new EntryPreprocessor(clock, vitals, replica, forwardingTracker);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a node never starts from a directory that it cannot trust, and that its error gives the fix. */
 @SequentialClusterTests
-@Tag("long")
+@Tag("slow")
 class DamagedDirectoryTest {
 
     @TempDir

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a late snapshot from a leader of an earlier term does not bring back that leader's members. */
 @SequentialClusterTests
-@Tag("long")
+@Tag("slow")
 class DeposedLeaderSnapshotTest {
 
     private static final RaftPeer REMOVED =

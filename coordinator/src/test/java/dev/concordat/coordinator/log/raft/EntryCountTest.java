@@ -22,7 +22,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * its content.
  */
 @Isolated("a recording of the flight recorder has what all do in this JVM")
-@Tag("long")
+@Tag("slow")
 class EntryCountTest {
 
     @Test

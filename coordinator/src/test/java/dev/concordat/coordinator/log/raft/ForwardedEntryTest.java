@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests entries that a follower forwards to the leader. */
 @SequentialClusterTests
-@Tag("long")
+@Tag("slow")
 class ForwardedEntryTest {
 
     /** An election timeout whose half, the heartbeat interval, is longer than any wait for a response in this test. */

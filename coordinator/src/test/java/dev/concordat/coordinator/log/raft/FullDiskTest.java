@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests three nodes, one of which has a nearly full disk (R3). */
 @SequentialClusterTests
-@Tag("long")
+@Tag("slow")
 class FullDiskTest {
 
     @TempDir

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests L8 for a disk that hangs while Ratis writes a vote, when no entry is pending. */
 @SequentialClusterTests
-@Tag("long")
+@Tag("slow")
 class HungVoteTest {
 
     @Test

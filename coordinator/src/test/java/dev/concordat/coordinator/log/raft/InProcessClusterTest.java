@@ -39,7 +39,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests restarts, leader failures and lagging nodes. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("long")
+@Tag("slow")
 class InProcessClusterTest {
 
     @TempDir

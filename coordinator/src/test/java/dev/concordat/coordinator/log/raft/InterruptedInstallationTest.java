@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * follower has a snapshot up to entry 17 and a log up to entry 28.
  */
 @SequentialClusterTests
-@Tag("long")
+@Tag("slow")
 class InterruptedInstallationTest {
 
     private static final TermIndex OLD = TermIndex.valueOf(1, 17);

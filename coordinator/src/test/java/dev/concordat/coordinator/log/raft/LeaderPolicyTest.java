@@ -9,10 +9,8 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("regular")
 class LeaderPolicyTest {
 
     private static final Predicate<Actions> RECONNECTS =

@@ -10,13 +10,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests how long a node waits for a response that depends on one leader. */
 @Timeout(30)
-@Tag("regular")
 class LeaderWaitTest {
 
     private static final RaftPeerId N1 = RaftPeerId.valueOf("n1");

@@ -6,13 +6,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The correct offset is zero in all these tests. */
-@Tag("regular")
 class MajorityTimeTest {
 
     private static final long YEAR = Duration.ofDays(365).toMillis();

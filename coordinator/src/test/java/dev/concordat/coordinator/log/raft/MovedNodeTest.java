@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests nodes that restart at an address other than the one that the cluster has for them. */
 @SequentialClusterTests
-@Tag("long")
+@Tag("slow")
 class MovedNodeTest {
 
     @TempDir

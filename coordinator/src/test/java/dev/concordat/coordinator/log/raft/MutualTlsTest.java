@@ -41,7 +41,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests mutual TLS among three nodes, and the rejection of outsiders. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("long")
+@Tag("slow")
 class MutualTlsTest {
 
     private static final TestCa AUTHORITY = TestCa.named("cluster");

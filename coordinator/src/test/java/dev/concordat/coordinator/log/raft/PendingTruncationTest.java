@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @SequentialClusterTests
 @SuppressWarnings("NullAway.Init") // set before each test
-@Tag("long")
+@Tag("slow")
 class PendingTruncationTest {
 
     private static final long LAST_DISCARDED = 9;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the log contract against a single node, a leader and a follower. */
-@Tag("long")
+@Tag("slow")
 class RatisLogContractTest {
 
     /**

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests adding and removing nodes and changing their roles, in one process. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("long")
+@Tag("slow")
 class RatisMembershipTest {
 
     @TempDir

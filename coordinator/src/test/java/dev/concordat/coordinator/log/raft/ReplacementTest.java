@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * replacements.
  */
 @SequentialClusterTests
-@Tag("long")
+@Tag("slow")
 class ReplacementTest {
 
     private static final int REPLACEMENTS = Integer.getInteger("concordat.replacements", 2);

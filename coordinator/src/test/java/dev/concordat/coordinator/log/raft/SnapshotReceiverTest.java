@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a running node that receives a snapshot while its disk hangs, or while its log reaches beyond the snapshot. */
 @SequentialClusterTests
-@Tag("long")
+@Tag("slow")
 class SnapshotReceiverTest {
 
     private static final TermIndex SNAPSHOT = at(9, 47);

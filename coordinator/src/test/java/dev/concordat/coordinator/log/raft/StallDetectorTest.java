@@ -6,10 +6,8 @@ import dev.concordat.coordinator.log.raft.StallDetector.Progress;
 import dev.concordat.coordinator.log.raft.StallDetector.Sample;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("regular")
 class StallDetectorTest {
 
     private final StallDetector policy = new StallDetector();

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Tests three nodes whose connections freeze without an error. The tests run concurrently, since they only wait. */
 @Execution(ExecutionMode.CONCURRENT)
 @SuppressWarnings("NullAway.Init") // set before each test
-@Tag("long")
+@Tag("slow")
 class StalledReplicationTest {
 
     /** The name of a transaction, and so part of its entry and of no heartbeat. */

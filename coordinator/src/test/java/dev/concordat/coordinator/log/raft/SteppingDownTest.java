@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a leader that is deposed while its appenders get no CPU time. */
 @SequentialClusterTests
-@Tag("long")
+@Tag("slow")
 class SteppingDownTest {
 
     private final Set<Thread> held = ConcurrentHashMap.newKeySet();

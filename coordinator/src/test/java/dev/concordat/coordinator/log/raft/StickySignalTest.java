@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.util.AwaitForSignal;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("regular")
 class StickySignalTest {
 
     private final AwaitForSignal signal = new EagerCommitAppender.StickySignal();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a node halts on storage failures that Ratis would only log. */
 @SequentialClusterTests
-@Tag("long")
+@Tag("slow")
 class StorageGuardTest {
 
     @TempDir

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("regular")
+@Tag("slow")
 class StuckThreadsTest {
 
     private final CompletableFuture<String> released = new CompletableFuture<>();

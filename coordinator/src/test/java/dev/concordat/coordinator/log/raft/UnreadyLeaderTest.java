@@ -14,14 +14,12 @@ import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that a leader rejects reads until it has applied an entry of its own term. Until then, Ratis would not confirm
  * that it still leads.
  */
-@Tag("regular")
 class UnreadyLeaderTest {
 
     private static final CompletableFuture<ReadIndexReplyProto> RESPONSE =

@@ -17,13 +17,11 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests one follower during a cold start that takes several terms. The test acts as the leaders. */
 @SuppressWarnings("NullAway.Init") // set before each test
-@Tag("regular")
 class VerifiedCommitTest {
 
     private InProcessCluster cluster;

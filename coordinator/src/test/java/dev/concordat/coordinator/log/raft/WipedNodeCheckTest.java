@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a node that lost its whole directory cannot vote again under its name (S19). */
 @SequentialClusterTests
-@Tag("long")
+@Tag("slow")
 class WipedNodeCheckTest {
 
     @TempDir

@@ -147,7 +147,7 @@ class DeferredResponseTest {
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void keepAliveTimeoutStartsAfterTheResponse() throws Exception {
         ((KeepAliveProtocol) server.getTomcat().getConnector().getProtocolHandler()).setKeepAliveTimeout(500);
         try (Socket client = send(POLL)) {

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -80,6 +81,7 @@ class AwaitCompletionTest {
     }
 
     @Test
+    @Tag("slow")
     void methodReturnsOnlyAfterACommitOfThreeSeconds() {
         try (StubCoordinator coordinator = new StubCoordinator()) {
             run(coordinator, bookings -> {
@@ -126,6 +128,7 @@ class AwaitCompletionTest {
     }
 
     @Test
+    @Tag("slow")
     void queriesOnlyListenersThatACalleeWillReport() {
         StubCoordinator.Response pending = new StubCoordinator.Response(200, "{\"complete\":false}");
         Consumer<Bookings> reported = bookings -> bookings.withListeners(OutcomeMarker.tag(7));

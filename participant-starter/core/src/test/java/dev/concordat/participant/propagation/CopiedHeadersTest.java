@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -93,6 +94,7 @@ class CopiedHeadersTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void headersOfAHandWrittenInitiatorAreSent(CopyingClient client) throws Exception {
         known.recordReceived(TransactionHeader.parse(TRANSACTION.replace('7', '6')));
         transaction.close();

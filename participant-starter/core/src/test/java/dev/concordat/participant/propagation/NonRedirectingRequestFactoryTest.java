@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -79,6 +80,7 @@ class NonRedirectingRequestFactoryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("slow")
     void callUsesTheNonRedirectingFactoryAndReportsRedirects(boolean follows) throws IOException {
         ClientHttpRequest request = new NonRedirectingRequestFactory(following, this::known, follows)
                 .createRequest(BoundTransaction.HOTEL, HttpMethod.POST);

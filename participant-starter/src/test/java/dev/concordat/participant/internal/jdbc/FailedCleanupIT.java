@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a live connection with early prepare is discarded if the starter cannot restore its state. */
-@Tag("long")
+@Tag("slow")
 class FailedCleanupIT {
 
     private final Database database = PostgresServer.shared().createDatabase();

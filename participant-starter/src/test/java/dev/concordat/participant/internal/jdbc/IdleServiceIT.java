@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how many queries an idle service sends to its database. */
-@Tag("long")
+@Tag("slow")
 class IdleServiceIT {
 
     private static final Duration WINDOW = Duration.ofSeconds(5);

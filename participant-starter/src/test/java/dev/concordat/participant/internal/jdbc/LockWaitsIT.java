@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests branches that wait for locks that are not released, and how long they wait. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("slow")
 @Tag("postgresql")
 class LockWaitsIT {
 

@@ -10,6 +10,7 @@ import dev.concordat.test.ConcordatTester;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +30,7 @@ import org.springframework.web.client.RestClient;
         webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
         properties = "concordat.propagation.accept-unsigned=true")
 @ConcordatTest
+@Tag("slow")
 class BankApplicationTest {
 
     private static final Database DATABASE = PostgresServer.shared().createDatabase();

@@ -14,6 +14,7 @@ import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import java.time.Duration;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -28,6 +29,7 @@ import org.springframework.test.context.bean.override.mockito.MockitoBean;
 @ConcordatTest
 @ActiveProfiles({"fees", "events"})
 @DirtiesContext
+@Tag("slow")
 class FeesAndEventsTest {
 
     private static final Database DATABASE = PostgresServer.shared().createDatabase();

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -23,6 +24,7 @@ import org.springframework.test.context.DynamicPropertySource;
 /** Tests transfers with the test kit: an in-memory coordinator, and a stub for both banks. */
 @SpringBootTest
 @ConcordatTest
+@Tag("slow")
 class TransfersTest {
 
     private static final Database DATABASE = PostgresServer.shared().createDatabase();

@@ -65,7 +65,7 @@ public final class SharedServers {
     /** Returns the launcher of this build's coordinator, which starts quickly and resolves the tests' host names. */
     public static CoordinatorLauncher launcher() {
         Path built = CoordinatorLauncher.builtJar();
-        // The regular build starts one coordinator, which takes less time than a training run.
+        // Without -Pslow, the build starts one coordinator, which takes less time than a training run.
         UnpackedJar jar = Boolean.getBoolean("training.skip") ? UnpackedJar.unpacked(built) : UnpackedJar.of(built);
         return CoordinatorLauncher.small(jar).withOptions(Host.jvmOptions());
     }

@@ -68,7 +68,7 @@ import org.springframework.web.bind.annotation.RestController;
         })
 @ConcordatTest(stubbedCallees = false)
 @DirtiesContext
-@Tag("long")
+@Tag("slow")
 class TestKitTest {
 
     @AutoClose

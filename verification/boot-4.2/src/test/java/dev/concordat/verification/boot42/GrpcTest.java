@@ -98,7 +98,6 @@ import org.springframework.test.context.DynamicPropertySource;
 @ConcordatTest(stubbedCallees = false)
 @ExtendWith(OutputCaptureExtension.class)
 @DirtiesContext
-@Tag("long")
 class GrpcTest {
 
     @AutoClose
@@ -198,7 +197,6 @@ class GrpcTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"plain", "async", "locked"})
-    @Tag("smoke")
     void aCallCommitsAndAbortsWithItsTransaction(String item) {
         concordat.abortNextCommit();
         assertThatThrownBy(() -> commit(() -> call(channel, item)))
@@ -211,6 +209,7 @@ class GrpcTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"error", "thrown", "rolled-back"})
+    @Tag("slow")
     void aFailedCallLeavesNothing(String item) {
         commit(() -> {
             assertFails(() -> call(channel, item));
@@ -234,6 +233,7 @@ class GrpcTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"plain", "async", "caught"})
+    @Tag("slow")
     void aHandlerThatBeginsATransactionRespondsAfterItsCommit(String item) {
         concordat.abortNextCommit();
         assertThatThrownBy(() -> buy(item)).hasMessageStartingWith("ABORTED");
@@ -263,6 +263,7 @@ class GrpcTest {
     }
 
     @Test
+    @Tag("slow")
     void aCanceledCallAbortsItsHandlersTransaction() throws InterruptedException {
         Future<String> response =
                 ClientCalls.futureUnaryCall(channel.newCall(Checkout.BUY, CallOptions.DEFAULT), "canceled");
@@ -285,6 +286,7 @@ class GrpcTest {
     }
 
     @Test
+    @Tag("slow")
     void transactionsThatUpdateOneRowAndCallAgainAllCommit() {
         jdbc.sql("insert into items values ('')").update();
         ExecutorService callers = Executors.newCachedThreadPool();
@@ -329,6 +331,7 @@ class GrpcTest {
     }
 
     @Test
+    @Tag("slow")
     void aChannelsRetryGetsItsOwnBranch() {
         Channel retrying = customized(builder -> builder.defaultServiceConfig(policy(
                 "retryPolicy",
@@ -348,6 +351,7 @@ class GrpcTest {
     }
 
     @Test
+    @Tag("slow")
     void aConversationFindsItsInstance() {
         int port = Ports.free();
         try (ConfigurableApplicationContext other = startInstance(port)) {
@@ -367,6 +371,7 @@ class GrpcTest {
     }
 
     @Test
+    @Tag("slow")
     void callsAndStreamsOfAConsistentReadSeeItsSnapshot() {
         Channel excluded = customized(builder -> builder.overrideAuthority("excluded.test"));
         List<String> counts = global.execute(SNAPSHOT, transaction -> {
@@ -468,6 +473,7 @@ class GrpcTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void anInProcessChannelPropagates(boolean direct) throws IOException {
         Channel inProcess = inProcess(server -> (direct ? server.directExecutor() : server).intercept(joining));
         concordat.abortNextCommit();
@@ -536,6 +542,7 @@ class GrpcTest {
     }
 
     @Test
+    @Tag("slow")
     void aTransactionMayNotSendOnAnEarlierStream() {
         Messages responses = new Messages();
         StreamObserver<String> requests = chat(channel, responses);
@@ -558,6 +565,7 @@ class GrpcTest {
     }
 
     @Test
+    @Tag("slow")
     void aStreamConfirmsTheSnapshotBeforeItsFirstMessage() throws IOException {
         String first =
                 global.execute(SNAPSHOT, transaction -> subscribe(channel).next());
@@ -571,6 +579,7 @@ class GrpcTest {
 
     /** On MySQL and MariaDB, a snapshot names the only instance that can read it. */
     @Test
+    @Tag("slow")
     void aConsistentReadFindsItsInstance() throws IOException {
         IncomingCalls holder = SingleInstance.calls(new ParticipantName("stock"));
         Channel holding = inProcess(server -> server.intercept(new GrpcServerPropagation(() -> Optional.of(holder))));

@@ -8,12 +8,10 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Runs against a Consul agent, read by Spring Cloud Consul. {@code -Ddiscovery.consul} names the binary. */
 @EnabledIfSystemProperty(named = "discovery.consul", matches = ".+", disabledReason = "needs -Ddiscovery.consul=consul")
-@Tag("consul")
 class ConsulIT extends RegistryContract {
 
     @Override

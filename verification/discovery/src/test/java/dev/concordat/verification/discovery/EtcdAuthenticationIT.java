@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /** Tests a client that has its user before etcd requires one. */
-@Tag("long")
+@Tag("slow")
 @EnabledIf(
         value = "dev.concordat.verification.discovery.EtcdIT#isAvailable",
         disabledReason = "etcd is not on the PATH")

@@ -27,10 +27,12 @@ import org.apache.curator.retry.RetryOneTime;
 import org.apache.curator.test.InstanceSpec;
 import org.apache.curator.test.TestingServer;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the plain jar's class loader with the libraries that load classes by name. Other tests unpack the jar. */
+@Tag("slow")
 class PlainJarIT {
 
     private final TestCa ca = TestCa.named("plain");

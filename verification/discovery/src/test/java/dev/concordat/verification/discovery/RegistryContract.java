@@ -29,7 +29,7 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ApplicationContext;
 
 /** The behaviour that every registry must show, with real coordinators and services. */
-@Tag("exhaustive")
+@Tag("campaign")
 abstract class RegistryContract {
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();

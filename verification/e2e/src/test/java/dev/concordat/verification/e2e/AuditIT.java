@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests the operator's audit command against inconsistencies that the tests inject. */
 @ExtendWith(SampleExtension.class)
-@Tag("exhaustive")
+@Tag("campaign")
 class AuditIT {
 
     private static final String OWNER = "concordat";

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of cluster.md for consistent backups as printed there, while the sample is under load. */
-@Tag("exhaustive")
+@Tag("campaign")
 class ConsistentBackupIT {
 
     private static final Path REPOSITORY =

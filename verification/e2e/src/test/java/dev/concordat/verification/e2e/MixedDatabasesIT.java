@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Runs the sample with bank-a on PostgreSQL, and bank-b and the transfer service on MariaDB, with fees and events. */
-@Tag("exhaustive")
+@Tag("campaign")
 @NeedsLocalMySql
 class MixedDatabasesIT {
 

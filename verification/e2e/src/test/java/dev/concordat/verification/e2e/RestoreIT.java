@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a coordinator can be restored from a backup after all were lost, while the services stay under load. */
-@Tag("exhaustive")
+@Tag("campaign")
 class RestoreIT {
 
     private static final int CLIENTS = 4;

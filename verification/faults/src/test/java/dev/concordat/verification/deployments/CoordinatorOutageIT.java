@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a conversation whose commit waits for the only coordinator, which is down for longer than the leases last. */
-@Tag("exhaustive")
+@Tag("campaign")
 class CoordinatorOutageIT {
 
     private static final Duration LEASE = Duration.ofSeconds(15);

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
  * calls two instances of one service, so the second call is forwarded to the first instance, and the commit needs a
  * voting round.
  */
-@Tag("exhaustive")
+@Tag("campaign")
 class LoadBalancedCoordinatorsIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the shutdown of a callee ends, although calls are stuck or keep arriving. */
-@Tag("exhaustive")
+@Tag("campaign")
 class ShutdownLimitIT {
 
     private static final String LIMIT = "spring.lifecycle.timeout-per-shutdown-phase";

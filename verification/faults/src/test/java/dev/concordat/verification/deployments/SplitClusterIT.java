@@ -22,7 +22,7 @@ class SplitClusterIT {
     private final URI shared = SharedServers.shared().coordinator();
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void startupFailsIfEachNodeIsAClusterOfItsOwn(@TempDir Path data) {
         try (ProcessReaper leash = ProcessReaper.start(data)) {
             JavaProcess other = SharedServers.loneCoordinator("second-cluster", data, leash);

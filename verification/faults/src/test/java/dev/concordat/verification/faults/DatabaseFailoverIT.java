@@ -21,8 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Replaces the primary of a replicated database under load, while it has open and prepared branches. No service is restarted. It
  * prints how long after the local transactions the global ones resume. Needs root, Patroni, etcd, HAProxy and MySQL.
  */
-@Tag("exhaustive")
-@Tag("replicated")
+@Tag("campaign")
 @EnabledIfSystemProperty(named = "test.replicated", matches = "true", disabledReason = "run .ci/release replicated")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class DatabaseFailoverIT {

@@ -26,10 +26,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Injects faults into one {@link Shop}, and audits it after each. Every case has both kinds of {@link Caller}. {@code -Pcrash} runs
+ * Injects faults into one {@link Shop}, and audits it after each. Every case has both kinds of {@link Caller}. {@code -Dcrash.ways=all} runs
  * all cases, and CI a selection.
  */
-@Tag("long")
+@Tag("slow")
 @Tag("crash")
 @NeedsLocalMySql
 class HeldBranchFaultsIT {

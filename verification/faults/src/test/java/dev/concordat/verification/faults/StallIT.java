@@ -37,7 +37,7 @@ import org.junit.jupiter.api.function.Executable;
  * Stalls healthy databases under load. Global transactions must be disturbed no longer than local ones, plus 2 s, and the service
  * must stay within its budget of sessions. The products run concurrently, each with its own servers and service.
  */
-@Tag("long")
+@Tag("slow")
 @NeedsLocalMySql
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class StallIT {
@@ -53,8 +53,7 @@ class StallIT {
     }
 
     @Test
-    @Tag("exhaustive")
-    @Tag("replicated")
+    @Tag("campaign")
     @EnabledIfSystemProperty(named = "test.replicated", matches = "true", disabledReason = "run .ci/release replicated")
     void everyStallOfEveryProductDisturbsNoLongerThanItLasts() throws IOException {
         verify(

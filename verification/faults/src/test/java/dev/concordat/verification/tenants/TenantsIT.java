@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs three tenants concurrently on two instances, with aborts and a kill, and audits the rows. */
-@Tag("exhaustive")
+@Tag("campaign")
 class TenantsIT {
 
     private static final String TABLE =

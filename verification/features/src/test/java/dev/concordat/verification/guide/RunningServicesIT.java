@@ -38,7 +38,7 @@ import org.springframework.web.client.HttpServerErrorException;
 import org.springframework.web.client.RestClient;
 
 /** Compiles the code of the checklist for running services, and runs it with and without each remedy. */
-@Tag("long")
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RunningServicesIT {
 

@@ -66,7 +66,7 @@ class DeadlockClustersIT {
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void cycleAcrossTwoClustersCostsItsYoungestInEitherCluster(@TempDir Path data) throws Exception {
         try (ProcessReaper leash = ProcessReaper.start(data)) {
             JavaProcess b = SingleNodeCluster.start("b", data, leash);
@@ -107,7 +107,7 @@ class DeadlockClustersIT {
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void nextLeaderBreaksTheCycleThatWaitedWhenItsPredecessorDied(@TempDir Path data) throws Exception {
         try (ProcessReaper leash = ProcessReaper.start(data)) {
             List<JavaProcess> nodes = threeNodes(data, leash);

@@ -93,6 +93,7 @@ class DeadlockIT {
 
     @ParameterizedTest
     @CsvSource({"2, DEFAULT", "3, DEFAULT", "2, ON_RETURN"})
+    @Tag("slow")
     void transfersInARingHaveOneVictim(int size, Prepare prepare) throws InterruptedException {
         Throwable failure = transfersInARing(size, prepare).failures().getFirst();
 
@@ -155,13 +156,13 @@ class DeadlockIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void slowQueueForOneRowHasNoVictim() throws Exception {
         assertNoVictim(8, 24);
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void tenThousandContendedTransactionsHaveNoVictim() throws Exception {
         assertNoVictim(16, 10_000);
     }
@@ -190,7 +191,7 @@ class DeadlockIT {
     /** Also logs how long the rounds took, five at a time. */
     @ParameterizedTest
     @CsvSource({"2", "3"})
-    @Tag("exhaustive")
+    @Tag("campaign")
     void twoHundredRingsHaveOneVictimEach(int size) throws Exception {
         List<Long> millis = new ArrayList<>();
         Callable<Round> ring = () -> transfersInARing(size, Prepare.ON_RETURN);

@@ -233,7 +233,7 @@ class DeferredReleaseIT {
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void timedLocksDoNotCountTowardsTheLimitOfTransactionLocks() {
         DistributedLocks locks = ledgers.bean(0, DistributedLocks.class);
         List<String> names =

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -230,6 +231,7 @@ class ExplainedAbortsIT {
     }
 
     @Test
+    @Tag("slow")
     void explainsAReadTimeoutWhileTheCalleeWaitsForARow() {
         int account = ledgers.newAccount();
         SimpleClientHttpRequestFactory impatient = new SimpleClientHttpRequestFactory();
@@ -273,6 +275,7 @@ class ExplainedAbortsIT {
     }
 
     @Test
+    @Tag("slow")
     void explainsTheTransactionsTimeout() {
         abort(CHECKOUT, () -> GlobalTransactionContext.current().orElseThrow().setRollbackOnly("a warm-up"));
 
@@ -318,6 +321,7 @@ class ExplainedAbortsIT {
     }
 
     @Test
+    @Tag("slow")
     void explainsACalleeThatStopsBeforeItsVoteOrBeforeTheCall() {
         String url = shop.url(MORTAL);
         Abort beforeVote = abort(CHECKOUT, () -> {

@@ -102,7 +102,7 @@ class LockedTccIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void holderWhoseBranchesAndGuardsExceedTheLimitIsAborted() {
         assertThatThrownBy(() -> ledgers.initiator().forCustomer(account, () -> {
                     for (int tries = 0; tries < 33; tries++) {

@@ -44,7 +44,7 @@ import org.springframework.web.client.RestClient;
  * later than the lock timeout, so a survivor commits only if the victim's open branches are rolled back without one.
  */
 @Tag("mysql")
-@Tag("long")
+@Tag("slow")
 class MySqlDeadlockIT {
 
     private static final int POSTGRES = 0;

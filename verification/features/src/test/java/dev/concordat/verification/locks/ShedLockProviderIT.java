@@ -14,7 +14,7 @@ import org.springframework.web.client.HttpClientErrorException;
 import org.springframework.web.client.RestClient;
 
 /** Runs ShedLock's own test suite for providers. It sleeps and has short time limits, so it is not part of CI. */
-@Tag("exhaustive")
+@Tag("campaign")
 @ExtendWith(Ledgers.Shared.class)
 class ShedLockProviderIT extends AbstractExtensibleLockProviderIntegrationTest {
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests timed locks of two services with their own principals and scheduler scopes. The default cluster is behind an nginx that
  * decodes paths, and the transactions run at another cluster.
  */
-@Tag("exhaustive")
+@Tag("campaign")
 class TimedLockDeploymentIT {
 
     private static final Duration MINUTE = Duration.ofMinutes(1);

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Runs the probe while a cluster is added, another is drained, and a third is killed. {@code -Dprobe.clusters.runs} sizes each stage. */
-@Tag("exhaustive")
+@Tag("campaign")
 class ProbeClustersIT {
 
     private static final int RUNS = Integer.getInteger("probe.clusters.runs", 20);

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Runs generated applications in a {@linkplain ProbeTestBed deployed setup}, with a real PostgreSQL and a real coordinator.
  * Every row must match its decision, nothing may be prepared 10 s later, and no update may be lost.
  */
-@Tag("long")
+@Tag("slow")
 @Tag("randomized")
 class ProbeIT {
 
@@ -35,7 +35,7 @@ class ProbeIT {
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     @NeedsLocalMySql
     void mariaDbRowsTccEffectsAndMessagesMatchTheirDecisions() throws IOException {
         run(
@@ -45,7 +45,7 @@ class ProbeIT {
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void threadsWithoutAContextLeaveNoRows() throws IOException {
         PlanOptions contextless = PlanOptions.contextless();
         run(
@@ -101,7 +101,7 @@ class ProbeIT {
         if (!named.isBlank()) {
             return Stream.of(named.split(",")).map(Long::valueOf).toList();
         }
-        int runs = Integer.parseInt(System.getProperty("probe.runs", "100"));
+        int runs = 2 * BATCH * Integer.getInteger("test.factor", 1);
         long first = Long.parseLong(System.getProperty("probe.first", "1"));
         return LongStream.range(first, first + runs).boxed().toList();
     }
@@ -118,7 +118,7 @@ class ProbeIT {
                         SHRINKING_TRIALS)
                 .smallest(first.plan());
         text.append(
-                        "\n\nThe first of them, again: mvn -Prandomized -Dskip.unit.tests -pl verification/features -am verify")
+                        "\n\nThe first of them, again: mvn -Pslow -Dskip.unit.tests -pl verification/features -am verify -Dit.test=ProbeIT#rowsOf*")
                 .append(planOptions.isMixed() ? " -Dprobe.repertoire=mixed" : "")
                 .append(planOptions.isContextless() ? " -Dprobe.repertoire=contextless" : "")
                 .append(" -Dprobe.seed=")

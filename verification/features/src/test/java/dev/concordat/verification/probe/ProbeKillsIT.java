@@ -25,9 +25,7 @@ import org.slf4j.LoggerFactory;
  * Runs generated applications while their processes and the coordinator leader are killed. Every row must match its
  * decision, and nothing may stay prepared or held open for more than 30 s.
  */
-@Tag("exhaustive")
-@Tag("kills")
-@Tag("probe")
+@Tag("campaign")
 class ProbeKillsIT {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProbeKillsIT.class);
@@ -138,7 +136,7 @@ class ProbeKillsIT {
         if (!named.isBlank()) {
             return Stream.of(named.split(",")).map(Long::valueOf).distinct().toList();
         }
-        int runs = Integer.getInteger("probe.kills.runs", 24);
+        int runs = Integer.getInteger("probe.kills.runs", 24 * Integer.getInteger("test.factor", 1));
         long first = Long.getLong("probe.first", 1);
         return LongStream.range(first, first + runs).boxed().toList();
     }
@@ -146,8 +144,7 @@ class ProbeKillsIT {
     private String report(KillSchedule schedule) {
         StringBuilder text = new StringBuilder(violations.size() + " plans went wrong, seeds "
                 + violations.stream().map(run -> run.plan().seed()).toList());
-        text.append(
-                        "\n\nThe first of them, again: mvn -Prandomized -Dskip.unit.tests -pl verification/features -am verify")
+        text.append("\n\nThe first of them, again: mvn -Pslow -Dskip.unit.tests -pl verification/features -am verify")
                 .append(" -Dprobe.repertoire=" + System.getProperty(PlanOptions.PROPERTY, "whole"))
                 .append(PlanOptions.settingsOption())
                 .append(" -Dit.test=ProbeKillsIT -Dprobe.kills=%d -Dprobe.first=%d -Dprobe.kills.runs=%d\n"

@@ -30,7 +30,7 @@
  * repertoire.
  *
  * <p>With {@code -Dprobe.repertoire=contextless}, {@code ProbeIT} adds the common pool,
- * parallel streams and an unwrapped JDK pool, whose rejected work must leave no row. The exhaustive profile runs 50.
+ * parallel streams and an unwrapped JDK pool, whose rejected work must leave no row. {@code .ci/release} runs 50.
  *
  * <p>With {@code -Dprobe.repertoire=mixed}, both tests put some databases of each service on MariaDB, add MyBatis, TCC
  * branches and outbox messages to an embedded Artemis, and {@code ProbeKillsIT} also kills the MariaDB server. Each TCC
@@ -38,8 +38,8 @@
  * must have exactly the committed messages.
  *
  * <pre>
- * mvn -Prandomized -Dskip.unit.tests -pl verification/features -am verify -Dprobe.first=1 -Dprobe.runs=5000
- * mvn -Prandomized -Dskip.unit.tests -pl verification/features -am verify -Dit.test=ProbeKillsIT -Dprobe.repertoire=mixed -Dprobe.kills.runs=2000 -Dprobe.kills=38
+ * mvn -Pslow -Dskip.unit.tests -pl verification/features -am verify -Dit.test=ProbeIT -Dprobe.first=1 -Dtest.factor=50
+ * mvn -Pslow -Dskip.unit.tests -pl verification/features -am verify -Dit.test=ProbeKillsIT -Dprobe.repertoire=mixed -Dprobe.kills.runs=2000 -Dprobe.kills=38
  * </pre>
  *
  * <p>With {@code -Dprobe.repertoire=tickets}, {@code ProbeKillsIT} drives a ticket shop with Spring Data JPA,
@@ -49,7 +49,7 @@
  * the shop's tables: each row must have the right state and tenant, and each balance must equal its postings.
  *
  * <pre>
- * mvn -Prandomized -Dskip.unit.tests -pl verification/features -am verify -Dit.test=ProbeKillsIT -Dprobe.repertoire=tickets -Dprobe.kills.runs=1000 -Dprobe.kills=75
+ * mvn -Pslow -Dskip.unit.tests -pl verification/features -am verify -Dit.test=ProbeKillsIT -Dprobe.repertoire=tickets -Dprobe.kills.runs=1000 -Dprobe.kills=75
  * </pre>
  *
  * <p>{@code PlanGenerator} generates a plan, {@code Interpreter} runs it, and {@code Oracle} verifies the databases.

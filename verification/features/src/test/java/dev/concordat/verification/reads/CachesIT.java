@@ -58,7 +58,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests the caches and the lazy loading of MyBatis, EclipseLink and Hibernate in consistent reads, and EclipseLink's cache in branches. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("slow")
 class CachesIT {
 
     private final LocalPostgres postgres = InstalledPostgres.preferredIn(LocalPostgres::start);

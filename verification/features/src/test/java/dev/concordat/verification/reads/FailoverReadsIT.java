@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests consistent reads on PostgreSQL with a real coordinator, and across the failures of both. */
-@Tag("exhaustive")
+@Tag("campaign")
 class FailoverReadsIT extends ConsistentReadCases {
 
     private final LocalPostgres postgres = closeLater(InstalledPostgres.preferredIn(LocalPostgres::start));

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /** Tests consistent reads on MariaDB, with two clusters of real coordinators. */
-@Tag("long")
+@Tag("slow")
 class MariaDbClustersReadsIT extends ConsistentReadCases {
 
     @Override

@@ -32,7 +32,7 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Tests what a read may query on MariaDB, its session state, and replicas. */
-@Tag("long")
+@Tag("slow")
 class MariaDbRightOrFailsIT extends RightOrFailsCases {
 
     private final MySqlServer server = MySqlServer.shared();

@@ -29,7 +29,7 @@ import org.springframework.http.ResponseEntity;
 import reactor.core.publisher.Mono;
 
 /** Tests PostgreSQL's catalog changes, and the results that are evaluated too late. */
-@Tag("long")
+@Tag("slow")
 @Tag("postgresql")
 class PostgresRightOrFailsIT extends RightOrFailsCases {
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /** Tests that a cut covers the branches of a service that shares a database and has deregistered. */
-@Tag("long")
+@Tag("slow")
 class SharedDatabaseReadsIT {
 
     @Test
@@ -31,7 +31,7 @@ class SharedDatabaseReadsIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void mariaDbReadFailsUntilTheStoppedServiceHasFinishedItsCommit() throws Exception {
         readAroundAStoppedWriter("shared-maria", MySqlServer.shared().createDatabase());
     }

@@ -38,7 +38,7 @@ import org.springframework.http.MediaType;
 import org.springframework.web.client.RestClient;
 
 /** Tests that committed branches survive a restart of their service with another default cluster. */
-@Tag("exhaustive")
+@Tag("campaign")
 class DefaultClusterChangeIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Kills a service in the middle of phase two, and recovers it at another instance after the coordinators' retention has passed. */
-@Tag("exhaustive")
+@Tag("campaign")
 class KilledServiceIT {
 
     private static final String RETENTION = "PT8S";

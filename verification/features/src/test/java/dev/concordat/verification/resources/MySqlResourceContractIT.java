@@ -24,7 +24,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Runs the SPI's contract against XA transactions, alternating between two instances that use different drivers. */
-@Tag("long")
+@Tag("slow")
 @Tag("mysql")
 class MySqlResourceContractIT extends ParticipantResourceContract<ParticipantResource> {
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Runs the SPI's contract against the starter's own resources on PostgreSQL, alternating between two instances. */
-@Tag("long")
+@Tag("slow")
 class ResourceContractsIT {
 
     private static final Database DATABASE = SharedServers.shared().createDatabase("contracts");

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * observe the same in both, except for the documented {@link Differences}, and the call must be kept exactly if its caller
  * receives a success.
  */
-@Tag("long")
+@Tag("slow")
 @Tag("randomized")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ServletResponsesIT {
@@ -141,7 +141,7 @@ class ServletResponsesIT {
     private static List<Long> seeds() {
         String named = System.getProperty("responses.seed", "");
         return named.isBlank()
-                ? LongStream.rangeClosed(1, Integer.getInteger("responses.programs", 300))
+                ? LongStream.rangeClosed(1, 300L * Integer.getInteger("test.factor", 1))
                         .boxed()
                         .toList()
                 : Stream.of(named.split(",")).map(Long::valueOf).toList();
@@ -169,7 +169,7 @@ class ServletResponsesIT {
     }
 
     private static String replay(long seed) {
-        return "\n  Replay: mvn -Prandomized -Dskip.unit.tests -Dit.test=ServletResponsesIT -pl verification/features -am verify"
+        return "\n  Replay: mvn -Dskip.unit.tests -Dit.test=ServletResponsesIT -pl verification/features -am verify"
                 + " -Dresponses.seed=" + seed;
     }
 }

@@ -51,7 +51,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Tests the Node.js example with a Spring initiator that has the README's settings, and with a plain REST caller. */
-@Tag("long")
+@Tag("slow")
 class NodeCalleeIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -93,7 +93,7 @@ class PlainCallerIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void clientWithGeneratedTypesCommitsBothCallsOrNeither(@TempDir Path directory) throws Exception {
         TypeScriptClient client = TypeScriptClient.build(directory);
         String coordinator = SharedServers.shared().coordinator().toString();

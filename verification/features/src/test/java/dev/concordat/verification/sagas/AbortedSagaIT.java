@@ -42,7 +42,7 @@ import org.springframework.resilience.annotation.Retryable;
 import org.springframework.web.client.RestClient;
 
 /** Looks up and aborts sagas at a real coordinator, and checks the reasons that their cancel handlers get. */
-@Tag("long")
+@Tag("slow")
 class AbortedSagaIT {
 
     private static final GlobalTransactionOptions SAGA =

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Lets turns fail and fall silent at real coordinators, and then resumes their sagas. */
-@Tag("long")
+@Tag("slow")
 class FailedTurnIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);

@@ -79,7 +79,6 @@ import org.springframework.web.client.RestClient;
 import tools.jackson.databind.JsonNode;
 
 /** Runs sagas across two services and a real coordinator. Recovery runs eagerly, so that it would overtake the orders if it could. */
-@Tag("long")
 class SagaIT {
 
     private static final GlobalTransactionOptions SAGA =
@@ -124,7 +123,6 @@ class SagaIT {
     }
 
     @Test
-    @Tag("smoke")
     void commitConfirmsEveryStepAndCommitsThePreparedBranches() {
         agency.begin(trip, "a write, " + AWAY + "b write");
 
@@ -133,7 +131,6 @@ class SagaIT {
     }
 
     @Test
-    @Tag("smoke")
     void abortRollsBackAndThenCancelsLastFirst() {
         assertThatThrownBy(() -> agency.begin(trip, "a write, " + AWAY + "b write " + HOME + "c, d charge"))
                 .hasMessage("planned");
@@ -142,6 +139,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("slow")
     void checkedExceptionAbortsABegunSaga() {
         assertThatThrownBy(() -> agency.beginAndDecline(trip, "a write")).isInstanceOf(IOException.class);
 
@@ -149,6 +147,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("slow")
     void checkedExceptionAbortsAResumedSaga() {
         String id = agency.begin(trip, "a, suspend");
 
@@ -167,6 +166,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("slow")
     void checkedExceptionAbortsASagaWithAKeyAndFreesTheKey() {
         GlobalTransactionOptions keyed = SAGA.withName("decline").withIdempotencyKey(trip);
         assertThatThrownBy(() -> global.execute(keyed, saga -> {
@@ -204,6 +204,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("slow")
     void joiningMethodSuspendsASagaWithItsOwnTimeoutAndALongerOneMayOnlyJoin() {
         String id = global.execute(SAGA.withTimeout(Duration.ofSeconds(45)), saga -> {
             agency.beginLong(trip, "a");
@@ -215,6 +216,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("slow")
     void callThatFailsAfterAStepKeepsItsErrorAndAbortsTheSaga() {
         assertAbortsAfterFailedCall(saga -> assertThatThrownBy(() -> run("a " + AWAY + "b c " + HOME + "d fail"))
                 .hasMessageContaining("500"));
@@ -230,6 +232,7 @@ class SagaIT {
                 "@away catch @home b fail ; read",
                 "catch @away ~home b ; read"
             })
+    @Tag("slow")
     void caughtFailureOrLostResponseAfterAStepAbortsTheSaga(String script) {
         assertAbortsAfterFailedCall(saga -> run("a " + withPorts(script)));
 
@@ -238,6 +241,7 @@ class SagaIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"@away write fail", "@away lock sold-out", "~away read", "@away ~home read"})
+    @Tag("slow")
     void callThatFailsWithoutAStepCanBeRetried(String script) {
         global.execute(TOLERANT, saga -> run("catch " + withPorts(script) + " ; " + AWAY + "a"));
 
@@ -256,6 +260,7 @@ class SagaIT {
 
     /** The row is that of a step whose resolution the service did not see while the coordinators still knew the saga. */
     @Test
+    @Tag("slow")
     void openStepOfAForgottenSagaIsClosedWithoutItsHandler() {
         String id = agency.begin(trip, "a, suspend");
         String forgotten = TransactionId.of(
@@ -278,6 +283,7 @@ class SagaIT {
 
     @ParameterizedTest
     @EnumSource(names = {"ON_RETURN", "ON_REQUEST"})
+    @Tag("slow")
     void abortWithoutTheInitiatorKeepsTheOrderAndRejectsLaterSteps(Prepare prepare) {
         assertThatThrownBy(() -> global.execute(SAGA.withPrepare(prepare), saga -> {
                     run("a " + AWAY + "write b");
@@ -292,6 +298,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("slow")
     void failingCancelHoldsBackEarlierStepsAndTheLocks() {
         Bookings.FAILURES.put("b", new IllegalStateException("the hotel is offline"));
         assertThatThrownBy(() -> agency.begin(trip, "lock a, " + AWAY + "b, c fail"))
@@ -308,6 +315,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("slow")
     void hazardStopsTheChainUntilARetry() {
         stopAtHazard();
 
@@ -317,6 +325,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("slow")
     void resolvedStepIsClosedWithoutItsHandler() {
         post("branches/" + stopAtHazard() + "/resolve", Map.of("outcome", "aborted", "reason", "refunded manually"));
 
@@ -338,6 +347,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("slow")
     void suspendedSagaCommitsElsewhereWithTheStepsOfAllRequests() {
         String id = agency.beginLong(trip, "a read " + AWAY + "b read, suspend");
         otherAgency.resume(trip, id, "c " + HOME + "d, suspend");
@@ -352,6 +362,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("slow")
     void resumedRequestThatFailsCancelsTheStepsOfAllRequests() {
         String id = agency.begin(trip, "a write " + AWAY + "b, suspend");
 
@@ -364,6 +375,7 @@ class SagaIT {
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
+    @Tag("slow")
     void commitLogsTheBranchesOfAllRequestsForARestore(CapturedOutput output) {
         String id = global.execute(SAGA, saga -> {
             assertThatThrownBy(() -> run(AWAY + "sold-out")).hasMessageContaining("500");
@@ -381,6 +393,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("slow")
     void runningSagaCannotBeResumed() {
         global.execute(SAGA, saga -> {
             String id = agency.begin(trip, "a");
@@ -393,6 +406,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("slow")
     void onlyOneOfManyConcurrentRequestsResumes() {
         String id = agency.begin(trip, "a write, suspend");
 
@@ -420,6 +434,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("slow")
     void longSagaCannotBeSuspendedWithAPlainWrite() {
         assertThatThrownBy(() -> agency.beginLong(trip, "a " + AWAY + "write, suspend"))
                 .hasMessageContainingAll("is not a step", "max-lifetime");
@@ -428,6 +443,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("slow")
     void sagaAbortsAlthoughItsBranchListExceedsTheLimit() {
         assertThatThrownBy(() -> global.execute(SAGA, saga -> {
                     IntStream.range(0, 62)
@@ -443,6 +459,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("slow")
     void stepBeyondTheBranchLimitDoesNotRun() {
         assertThatThrownBy(() -> global.execute(SAGA, saga -> run("a ".repeat(64) + "b")))
                 .hasMessageContaining("64");
@@ -451,7 +468,7 @@ class SagaIT {
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void sagaAtTheBranchLimitIsSuspendedAndResumed() {
         String id = agency.beginLong(trip, "a, ".repeat(64) + "suspend");
 
@@ -462,6 +479,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("slow")
     void idempotencyKeysRunEachRequestOfALongSagaOnce() {
         GlobalTransactionOptions begin = SAGA.withTimeout(Duration.ofDays(30)).withIdempotencyKey(trip);
         for (int i = 0; i < 2; i++) {
@@ -473,6 +491,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("slow")
     void resumingCancelsARunningTurnOnlyIfItHasTimedOut() {
         String id = agency.beginLong(trip, "a, suspend");
         GlobalTransactionOptions brief = resume(id).withTimeout(Duration.ofMillis(1));
@@ -495,6 +514,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("slow")
     void initiatorWithoutADatabaseSuspendsAndResumes() {
         Map<String, String> settings = Applications.settings("saga-orchestrator", null);
         settings.put("concordat.propagation.hosts", "127.0.0.1");
@@ -522,6 +542,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("slow")
     void nestedAndParallelStepsAreCancelledOneAtATime() {
         assertThatThrownBy(() -> global.execute(SAGA, saga -> {
                     run("bundle");
@@ -538,6 +559,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("slow")
     void conversationContinuesAfterASuspension() {
         String script = "a " + AWAY + "write";
         String id =
@@ -548,6 +570,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("slow")
     void soleWriteOfASuspendedSagaDoesNotCommitInOnePhase() {
         String id = global.execute(SAGA.withPrepare(Prepare.ON_REQUEST), saga -> agency.begin(trip, "write, suspend"));
 
@@ -558,6 +581,7 @@ class SagaIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("slow")
     void proxyThatDropsTheHeaderOrItsSagaParametersAbortsTheSaga(boolean wholeHeader) {
         ClientHttpRequestInterceptor proxy = (request, body, next) -> {
             String header = Objects.requireNonNull(request.getHeaders().remove(TransactionHeader.NAME))
@@ -594,7 +618,7 @@ class SagaIT {
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void sagaOfAFurtherClusterOutlivesAPurgeARestartAndDraining(@TempDir Path data) throws IOException {
         try (ProcessReaper reaper = ProcessReaper.start(data)) {
             JavaProcess other = SingleNodeCluster.start("b", data, reaper);
@@ -645,6 +669,7 @@ class SagaIT {
     }
 
     @Test
+    @Tag("slow")
     void grpcCallThatFailsAfterItsStepsAbortsTheSagaInOrder() throws IOException {
         MethodDescriptor<String, String> method = TextMethods.of(MethodDescriptor.MethodType.UNARY, "Trips/Run");
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

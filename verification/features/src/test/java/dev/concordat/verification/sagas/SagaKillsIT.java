@@ -48,8 +48,7 @@ import tools.jackson.databind.JsonNode;
  * Runs seeded sagas, half of them with idempotency keys, on three services and two clusters. Kills the initiator, the first cluster's
  * leader, the second cluster and a called service in turn, {@code sagas.kills} times in all.
  */
-@Tag("exhaustive")
-@Tag("kills")
+@Tag("campaign")
 class SagaKillsIT {
 
     private static final Logger LOG = LoggerFactory.getLogger(SagaKillsIT.class);

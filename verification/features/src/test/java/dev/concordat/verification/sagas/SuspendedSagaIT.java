@@ -53,7 +53,7 @@ import org.springframework.transaction.annotation.Transactional;
 import tools.jackson.databind.JsonNode;
 
 /** Suspends and resumes sagas at real coordinators: after failures, with locks and at two clusters. */
-@Tag("long")
+@Tag("slow")
 class SuspendedSagaIT {
 
     private static final GlobalTransactionOptions SAGA =

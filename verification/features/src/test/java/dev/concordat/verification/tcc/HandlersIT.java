@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the handler cases on PostgreSQL, with asynchronous commits. */
-@Tag("long")
+@Tag("slow")
 class HandlersIT extends HandlerCases {
 
     HandlersIT() {

@@ -12,7 +12,7 @@ import org.springframework.orm.jpa.hibernate.LocalSessionFactoryBean;
 import org.springframework.orm.jpa.hibernate.SessionHolder;
 
 /** Runs the entity cases with plain Hibernate on MariaDB. */
-@Tag("long")
+@Tag("slow")
 class HibernateEntitiesIT extends EntityCases {
 
     HibernateEntitiesIT() {

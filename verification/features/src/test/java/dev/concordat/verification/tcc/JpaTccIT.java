@@ -11,7 +11,7 @@ import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 
 /** Runs the TCC cases under the JPA transaction manager, on connections with auto-commit off. */
-@Tag("long")
+@Tag("slow")
 class JpaTccIT extends TccCases {
 
     JpaTccIT() {

@@ -5,7 +5,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
 /** Runs the handler cases on MariaDB. */
-@Tag("exhaustive")
+@Tag("campaign")
 class MariaDbHandlersIT extends HandlerCases {
 
     MariaDbHandlersIT() {

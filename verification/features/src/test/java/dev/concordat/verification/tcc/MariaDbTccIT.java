@@ -5,7 +5,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
 /** Runs the TCC cases on MariaDB, or on the MySQL server that the test support is configured with. */
-@Tag("long")
+@Tag("slow")
 class MariaDbTccIT extends TccCases {
 
     MariaDbTccIT() {

@@ -28,7 +28,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.client.RestClient;
 
 /** Tests branches that are open while their service is replaced by a version whose try uses another database. */
-@Tag("long")
+@Tag("slow")
 class RestartedServiceIT {
 
     private static final Database FIRST = SharedServers.shared().createDatabase("tcc_first");

@@ -41,7 +41,7 @@ import org.springframework.core.retry.RetryPolicy;
 import org.springframework.core.retry.RetryTemplate;
 
 /** Follows the documented procedure after a restore has lost a commit with a tolerated lost call and a retried try. */
-@Tag("exhaustive")
+@Tag("campaign")
 @ExtendWith(OutputCaptureExtension.class)
 class RestoreProcedureIT {
 

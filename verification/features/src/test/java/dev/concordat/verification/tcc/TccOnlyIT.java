@@ -28,7 +28,7 @@ import org.springframework.web.client.HttpServerErrorException;
 import org.springframework.web.client.RestClient;
 
 /** Tests a web service that uses only TCC, on a server with {@code max_prepared_transactions = 0}. */
-@Tag("long")
+@Tag("slow")
 class TccOnlyIT {
 
     private static LocalPostgres server;

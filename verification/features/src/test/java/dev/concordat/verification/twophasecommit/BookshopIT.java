@@ -43,7 +43,7 @@ import org.springframework.web.client.RestClientException;
  * Deployment deployed} as a shop and a worker without a web server, which call a branch store behind nginx.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("slow")
 class BookshopIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a coordinator, a participant and an initiator that all require mutual TLS. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("exhaustive")
+@Tag("campaign")
 class MutualTlsIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

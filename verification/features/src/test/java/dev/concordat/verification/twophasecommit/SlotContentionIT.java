@@ -46,7 +46,7 @@ import org.springframework.web.client.HttpServerErrorException;
  * machine is responsive. {@code SlotContentionTest} covers many more callers, with a simulated clock.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("exhaustive")
+@Tag("campaign")
 class SlotContentionIT {
 
     private static final int CALLERS = 16;

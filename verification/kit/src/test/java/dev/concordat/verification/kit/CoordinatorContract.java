@@ -43,6 +43,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -209,6 +210,7 @@ abstract class CoordinatorContract {
     }
 
     @Test
+    @Tag("slow")
     void stepOfAnExpiredSagaIsCancelledAsExpired() {
         beginSaga(Duration.ofSeconds(2), "1");
 
@@ -277,6 +279,7 @@ abstract class CoordinatorContract {
     }
 
     @Test
+    @Tag("slow")
     void turnIsCancelledOnceItsHeartbeatsEnd() {
         beginSaga(Duration.ofDays(30));
         suspend(0, null);

@@ -46,7 +46,7 @@ import org.springframework.web.client.RestClient;
 
 /** Runs a developer's services, with the README's settings and without a value for their secret. */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("long")
+@Tag("slow")
 class DevelopmentCoordinatorIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);

@@ -41,7 +41,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.client.RestClient;
 
 /** Runs test classes that make the usual mistakes, and checks how they fail. */
-@Tag("long")
+@Tag("slow")
 class FailingTestsIT {
 
     private static final String ONLY_FROM_HERE = "is run by FailingTestsIT";
@@ -65,7 +65,7 @@ class FailingTestsIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void explainsAServerThatCannotPrepare() throws SQLException {
         try (LocalPostgres server = LocalPostgres.start()) {
             try (Connection admin = server.admin().connect();

@@ -45,7 +45,7 @@ import org.springframework.web.client.HttpServerErrorException;
 
 /** Tests listeners and caches in three services.  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("slow")
 class ListenersIT {
 
     /** Shorter than a transaction's timeout, after which an undecided transaction counts as aborted. */

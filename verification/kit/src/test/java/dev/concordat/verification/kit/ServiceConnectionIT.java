@@ -14,7 +14,7 @@ import org.testcontainers.containers.GenericContainer;
 
 @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.NONE, properties = "spring.application.name=shop")
 @DirtiesContext
-@Tag("long")
+@Tag("slow")
 class ServiceConnectionIT extends Shop.OnPostgres {
 
     @ServiceConnection

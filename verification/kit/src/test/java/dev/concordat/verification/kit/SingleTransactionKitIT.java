@@ -51,7 +51,7 @@ import org.springframework.web.context.WebApplicationContext;
 @SpringBootTest
 @ConcordatTest
 @Import({SingleTransactionKitIT.Counter.class, SingleTransactionKitIT.Locker.class})
-@Tag("long")
+@Tag("slow")
 class SingleTransactionKitIT {
 
     private static final Database DATABASE = PostgresServer.shared().createDatabase();

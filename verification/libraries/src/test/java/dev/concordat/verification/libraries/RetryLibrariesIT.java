@@ -15,12 +15,14 @@ import org.jooq.DSLContext;
 import org.jooq.SQLDialect;
 import org.jooq.impl.DSL;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.core.retry.RetryTemplate;
 
 /** The starter recognizes retry libraries and transaction callbacks by their stack frames, which an upgrade can rename. */
+@Tag("slow")
 class RetryLibrariesIT extends ShopFixture {
 
     private static final String INSERT = "insert into note values (?)";

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import jakarta.persistence.EntityManager;
 import org.javers.core.Javers;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.integration.jdbc.metadata.JdbcMetadataStore;
@@ -13,6 +14,7 @@ import org.springframework.integration.jdbc.store.channel.PostgresChannelMessage
 import org.springframework.messaging.support.GenericMessage;
 
 /** Tests that audit trails and message stores hold only what has committed. */
+@Tag("slow")
 class StoreLibrariesIT extends ShopFixture {
 
     @Test

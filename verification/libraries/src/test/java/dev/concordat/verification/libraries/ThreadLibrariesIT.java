@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.aspectj.weaver.loadtime.WeavingURLClassLoader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -23,6 +24,7 @@ import org.springframework.scheduling.aspectj.AnnotationAsyncExecutionAspect;
 import org.springframework.util.function.ThrowingConsumer;
 
 /** Tests the libraries whose threads get the context only if the application arranges it. */
+@Tag("slow")
 class ThreadLibrariesIT extends ShopFixture {
 
     @Test

@@ -26,6 +26,7 @@ import org.apache.seata.spring.annotation.GlobalTransactionScanner;
 import org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection;
 import org.apache.shardingsphere.driver.jdbc.core.datasource.ShardingSphereDataSource;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.amqp.rabbitmq.client.RabbitAmqpTemplate;
@@ -45,6 +46,7 @@ import org.springframework.ws.client.core.support.WebServiceGatewaySupport;
 
 /** Tests that the startup names the beans that cannot participate. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class UnsupportedPartsIT {
 
     private static final Database DATABASE = PostgresServer.shared().createDatabase();

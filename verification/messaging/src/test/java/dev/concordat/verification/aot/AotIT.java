@@ -18,7 +18,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Builds an application without any deployment setting, and runs it in several ways. */
-@Tag("exhaustive")
+@Tag("campaign")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AotIT {
 

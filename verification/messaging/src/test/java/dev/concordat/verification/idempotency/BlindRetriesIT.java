@@ -67,8 +67,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
  *
  * <p>For a long run, pass {@code -Dretries.plans=1000 -Dretries.kills=6}.
  */
-@Tag("exhaustive")
-@Tag("rabbitmq")
+@Tag("campaign")
 class BlindRetriesIT {
 
     static final int KILLED = 137;

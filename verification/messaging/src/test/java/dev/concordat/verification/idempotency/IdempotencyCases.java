@@ -262,7 +262,7 @@ abstract class IdempotencyCases {
 
     /** The lock lasts longer than the starter's network timeout. */
     @Test
-    @Tag("long")
+    @Tag("slow")
     void storingTheResultOutlastsALockOnTheTableOfKeys() {
         CompletableFuture<Boolean> claimed = new CompletableFuture<>();
         CompletableFuture<Boolean> locked = new CompletableFuture<>();

@@ -62,7 +62,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Which arguments repeat a call, and which reuse its key. */
-@Tag("long")
+@Tag("slow")
 class KeyedArgumentsIT extends KeyedShop {
 
     record Money(int amount, @Nullable Object currency) {}

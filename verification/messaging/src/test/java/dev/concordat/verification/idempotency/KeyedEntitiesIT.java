@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.http.ResponseEntity;
 
 /** A key changes nothing in a call whose arguments or result are JPA entities. */
-@Tag("long")
+@Tag("slow")
 class KeyedEntitiesIT extends KeyedShop {
 
     private static final int FIRST = Integer.getInteger("keys.first", 1);

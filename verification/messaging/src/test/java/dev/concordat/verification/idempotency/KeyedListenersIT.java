@@ -77,7 +77,7 @@ import org.springframework.transaction.annotation.Transactional;
 @ConcordatTest
 @DirtiesContext
 @Import({KeyedListenersIT.Infrastructure.class, KeyedListenersIT.Listeners.class})
-@Tag("long")
+@Tag("slow")
 class KeyedListenersIT {
 
     static final String JMS_URL = "vm://79";

@@ -21,7 +21,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Silently drops the connection that stores a key's result, while the server keeps its identity and the deadline is far away. */
-@Tag("long")
+@Tag("slow")
 class LostResultIT {
 
     private static final GlobalTransactionOptions LONG_SAGA = GlobalTransactionOptions.DEFAULTS

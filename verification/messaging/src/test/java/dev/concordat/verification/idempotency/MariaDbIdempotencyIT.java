@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
-@Tag("long")
+@Tag("slow")
 class MariaDbIdempotencyIT extends IdempotencyCases {
 
     private static final Database DATABASE = MySqlServer.shared().createDatabase();

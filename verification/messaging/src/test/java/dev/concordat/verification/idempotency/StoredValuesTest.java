@@ -37,6 +37,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +49,7 @@ import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
 /** Reads the values of keys, TCC branches and saga steps after a deployment. This module has both versions of Jackson. */
 @ParameterizedClass
 @MethodSource("mappers")
+@Tag("slow")
 class StoredValuesTest {
 
     private final Json mapper;

@@ -18,7 +18,7 @@ import org.springframework.jms.connection.DelegatingConnectionFactory;
 import org.springframework.jms.connection.SingleConnectionFactory;
 
 /** Tests that the outbox does not disturb the rest of the application. */
-@Tag("long")
+@Tag("slow")
 class ApplicationImpactIT extends BrokerCases {
 
     private static final int PHASE_TWO_CONNECTIONS = 8;

@@ -29,7 +29,7 @@ import org.springframework.test.context.DynamicPropertySource;
 @SpringBootTest(properties = {"spring.autoconfigure.exclude=" + Shop.JPA, "concordat.outbox.poll-interval=200ms"})
 @ConcordatTest
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("long")
+@Tag("slow")
 abstract class BrokerCases {
 
     static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -25,7 +25,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Starts a service with templates before its migration job, which would fail or skip a script if it found a table. */
-@Tag("long")
+@Tag("slow")
 class EmptySchemaIT {
 
     private final Database database = PostgresServer.shared().createDatabase();

@@ -26,7 +26,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 /** Tests the commit of held messages while one of a service's databases cannot be searched. */
-@Tag("long")
+@Tag("slow")
 class HeldOnStandbyIT {
 
     private final TransactionId transaction =

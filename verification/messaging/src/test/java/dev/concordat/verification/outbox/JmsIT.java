@@ -47,7 +47,7 @@ import org.springframework.test.context.DynamicPropertySource;
 @SpringBootTest(properties = "spring.autoconfigure.exclude=" + Shop.JPA)
 @ConcordatTest
 @DirtiesContext
-@Tag("long")
+@Tag("slow")
 class JmsIT {
 
     private static final Database DATABASE = PostgresServer.shared().createDatabase();

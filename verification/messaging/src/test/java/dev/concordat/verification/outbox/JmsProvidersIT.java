@@ -32,7 +32,7 @@ import org.springframework.jms.support.QosSettings;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests the outbox against Artemis and ActiveMQ Classic. */
-@Tag("long")
+@Tag("slow")
 class JmsProvidersIT extends BrokerCases {
 
     @AutoClose
@@ -82,7 +82,7 @@ class JmsProvidersIT extends BrokerCases {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("exhaustive")
+    @Tag("campaign")
     void fullQueueHoldsUpOnlyItself(JmsProvider provider) {
         JmsTemplate jms = template(provider);
         String small = "small." + name;

@@ -34,7 +34,7 @@ import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.kafka.support.serializer.JacksonJsonSerializer;
 
-@Tag("long")
+@Tag("slow")
 class KafkaDifferentialIT extends BrokerCases {
 
     private static final int PARTITIONS = 3;

@@ -32,7 +32,7 @@ import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Tests that a record which Kafka does not take affects only its key. */
-@Tag("long")
+@Tag("slow")
 class KafkaFailuresIT extends BrokerCases {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaFailuresIT.class);
@@ -124,7 +124,7 @@ class KafkaFailuresIT extends BrokerCases {
 
     @ParameterizedTest
     @ValueSource(strings = {"missing topic", "missing topics", "no key", "missing partition"})
-    @Tag("exhaustive")
+    @Tag("campaign")
     void healthyRecordsPassABacklog(String fault) {
         Kafka.create(name, Map.of("cleanup.policy", "compact"));
         assertHealthyRecordsPass(fault, key -> {
@@ -140,7 +140,7 @@ class KafkaFailuresIT extends BrokerCases {
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void healthyRecordsPassAPartitionWithoutALeader() throws Exception {
         // Spring's embedded cluster has a controller per broker, and a second controller can fail while it starts.
         TestKitNodes nodes = new TestKitNodes.Builder()

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Kills a service that has messages in every state, of conversations and of early prepare, and starts it again. */
-@Tag("long")
+@Tag("slow")
 class KillIT {
 
     private final Database database = PostgresServer.shared().createDatabase();

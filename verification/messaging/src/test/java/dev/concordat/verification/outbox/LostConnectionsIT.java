@@ -17,7 +17,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.kafka.core.KafkaTemplate;
 
 /** Tests the outbox after the traffic of all its database connections is dropped, as after the loss of a host. */
-@Tag("long")
+@Tag("slow")
 class LostConnectionsIT {
 
     private final Set<TcpRelay.Connection> connections = ConcurrentHashMap.newKeySet();

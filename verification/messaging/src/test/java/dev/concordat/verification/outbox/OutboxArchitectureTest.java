@@ -4,13 +4,11 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
-import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** Applies the starter's rule about stacks to the outbox. */
 @AnalyzeClasses(packages = "dev.concordat.outbox", importOptions = ImportOption.DoNotIncludeTests.class)
-@ArchTag("lint")
 class OutboxArchitectureTest {
 
     @ArchTest

@@ -34,7 +34,7 @@ class PostgresOutboxIT extends OutboxCases {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void missingTopicHoldsUpOnlyItsOwnMessages() {
         work.both(() -> {
             kafka.send(topic + "-later", "key", "waits").join();
@@ -48,7 +48,7 @@ class PostgresOutboxIT extends OutboxCases {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void storesTheSendsOfATransactionalTemplate(@Autowired ProducerFactory<String, String> factory) {
         KafkaTemplate<String, String> transactional = new KafkaTemplate<>(factory, Map.of("transactional.id", "shop-"));
         concordat.abortNextCommit();
@@ -63,14 +63,14 @@ class PostgresOutboxIT extends OutboxCases {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void publishesInOrderAfterKafkaWasDown() {
         publishesInOrderAfterOutage(() -> List.of("1", "2", "3").forEach(this::commit));
     }
 
     /** The outage outlasts the producer's own retries, which end after two minutes. */
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void keepsCommittingAndLosesNothingWhileKafkaIsDownForThreeMinutes() {
         publishesInOrderAfterOutage(() -> await().pollInSameThread()
                 .pollInterval(Duration.ofSeconds(5))
@@ -108,7 +108,7 @@ class PostgresOutboxIT extends OutboxCases {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void abortedKafkaTransactionWithholdsItsMessages(@Autowired ProducerFactory<String, String> factory) {
         KafkaTemplate<String, String> transactional =
                 new KafkaTemplate<>(factory, Map.of("transactional.id", "withheld-"));

@@ -24,7 +24,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,7 +45,6 @@ import org.springframework.boot.test.system.CapturedOutput;
 
 /** Compares the outbox with direct sends to RabbitMQ, also when the broker rejects or returns messages. */
 @EnabledIfSystemProperty(named = "test.rabbitmq", matches = "true")
-@Tag("rabbitmq")
 class RabbitDirectSendIT extends BrokerCases {
 
     @AutoClose

@@ -17,7 +17,6 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.springframework.amqp.core.AmqpAdmin;
@@ -41,7 +40,6 @@ import org.springframework.test.context.DynamicPropertySource;
         })
 @ConcordatTest
 @DirtiesContext
-@Tag("rabbitmq")
 class RabbitIT {
 
     private static final Database DATABASE = PostgresServer.shared().createDatabase();

@@ -60,7 +60,7 @@ import org.springframework.web.context.WebApplicationContext;
 @ConcordatTest(stubbedBrokers = true)
 @Import({SendingTransactionIT.Managers.class, SendingTransactionIT.Tries.class})
 @DirtiesContext
-@Tag("long")
+@Tag("slow")
 class SendingTransactionIT {
 
     @Autowired

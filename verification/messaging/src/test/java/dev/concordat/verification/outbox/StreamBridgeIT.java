@@ -32,9 +32,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.messaging.support.MessageBuilder;
 
 /** Sends through Spring Cloud Stream, and restarts the service before its messages are published. */
-@Tag("long")
+@Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("rabbitmq")
 class StreamBridgeIT {
 
     private static final String STREAM = "--spring.cloud.stream.";
@@ -51,13 +50,13 @@ class StreamBridgeIT {
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void transactionalKafkaBindingsParticipate(CapturedOutput output) {
         assertKafkaBindingsParticipate(output, "kafka.binder.transaction.transaction-id-prefix=stream-");
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void binderWithItsOwnEnvironmentParticipates(CapturedOutput output) {
         assertKafkaBindingsParticipate(output, "binders.kafka.environment.spring.kafka.client-id=own");
     }

@@ -62,7 +62,7 @@ import org.springframework.web.bind.annotation.RestController;
 @ConcordatTest(stubbedBrokers = true)
 @Import(StubbedBrokersIT.Endpoint.class)
 @DirtiesContext
-@Tag("long")
+@Tag("slow")
 class StubbedBrokersIT {
 
     private static final Database DATABASE = PostgresServer.shared().createDatabase();

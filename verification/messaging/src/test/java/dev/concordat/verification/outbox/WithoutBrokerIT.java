@@ -16,7 +16,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Starts a service that has the brokers' libraries, but no template or binder. */
-@Tag("long")
+@Tag("slow")
 class WithoutBrokerIT {
 
     private final Database database = PostgresServer.shared().createDatabase();

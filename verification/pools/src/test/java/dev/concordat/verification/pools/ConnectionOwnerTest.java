@@ -9,6 +9,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import dev.concordat.outbox.OutboxHeaders;
 import java.io.IOException;
@@ -19,12 +20,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that only {@code BorrowedConnection} changes connections, in the starter and in the outbox. */
 @AnalyzeClasses(
         packages = {"dev.concordat.participant", "dev.concordat.outbox"},
         importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("slow")
+@Tag("slow")
 class ConnectionOwnerTest {
 
     private static final Pattern CHANGE = Pattern.compile("abort|set(?!Savepoint|Connection$).+");

@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.apache.commons.dbcp2.DelegatingConnection;
 import org.apache.tomcat.jdbc.pool.PoolConfiguration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,7 @@ import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** Tests the paths that {@link PoolMatrixIT} does not take, mostly on Tomcat's pool, which resets nothing. */
+@Tag("slow")
 class ConnectionResetIT {
 
     private static PoolSetup tomcat(Server server, boolean autoCommit) {

@@ -14,12 +14,14 @@ import dev.concordat.verification.support.Database;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests that Druid's wall checks the application's SQL, and not the starter's. */
+@Tag("slow")
 class DruidWallIT {
 
     private static final GlobalTransactionOptions DEFAULTS = GlobalTransactionOptions.DEFAULTS;

@@ -23,7 +23,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 
 /** Tests the listeners and synchronizations of dynamic-datasource's own transactions. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("slow")
 class DsTxListenersIT {
 
     private final InMemoryCoordinator coordinator = new InMemoryCoordinator("concordat");

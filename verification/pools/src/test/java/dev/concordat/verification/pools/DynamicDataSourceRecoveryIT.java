@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Tests that a restart finishes the branches in every source of dynamic-datasource, without a request. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class DynamicDataSourceRecoveryIT {
 
     @ParameterizedTest

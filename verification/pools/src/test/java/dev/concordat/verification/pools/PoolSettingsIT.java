@@ -22,10 +22,12 @@ import java.util.List;
 import java.util.Properties;
 import javax.sql.DataSource;
 import org.apache.commons.dbcp2.BasicDataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that the starter's own connections get the settings of the application's pool. */
+@Tag("slow")
 class PoolSettingsIT {
 
     private static final String INIT_SQL = "set @init = 'sql'";

@@ -53,7 +53,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @ConcordatTest
 @DirtiesContext
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("long")
+@Tag("slow")
 class RocketMqIT {
 
     private final Broker broker = Broker.SHARED;

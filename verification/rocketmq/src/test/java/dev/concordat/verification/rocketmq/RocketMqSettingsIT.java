@@ -20,7 +20,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Starts a service with and without the outbox for RocketMQ. */
-@Tag("long")
+@Tag("slow")
 class RocketMqSettingsIT {
 
     private final Database database = PostgresServer.shared().createDatabase();

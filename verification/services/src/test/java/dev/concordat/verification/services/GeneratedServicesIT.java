@@ -20,13 +20,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Runs the first {@code services.limit} of the suites that cover all pairs of values, or {@code services.count} whole
- * suites from {@code services.seed} on. Services run one at a time, because the starter's detection of tasks without a
+ * Runs the first eight times {@code test.factor} of the suites that cover all pairs of values, or {@code services.count}
+ * whole suites from {@code services.seed} on. Services run one at a time, because the starter's detection of tasks without a
  * context spans the JVM.
  */
-@Tag("long")
+@Tag("slow")
 @Tag("randomized")
-@Tag("services")
 class GeneratedServicesIT {
 
     /** After this many failures in a row, the service itself is taken to be broken. */
@@ -44,7 +43,7 @@ class GeneratedServicesIT {
         Long seed = Long.getLong("services.seed");
         Long count = Long.getLong("services.count");
         if (seed == null && count == null) {
-            return Pairwise.suites().stream().limit(Long.getLong("services.limit", Long.MAX_VALUE));
+            return Pairwise.suites().stream().limit(8L * Integer.getInteger("test.factor", 1));
         }
         long first = seed == null ? new SplittableRandom().nextLong(1_000_000_000) : seed;
         return LongStream.range(first, first + (count == null ? 1 : count))

@@ -37,7 +37,7 @@ import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests Hibernate's caches in a conversation. Each local transaction has its own persistence context, as each call has. */
-@Tag("long")
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HibernateCachesIT {
 

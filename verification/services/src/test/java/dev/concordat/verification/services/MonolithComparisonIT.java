@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** Runs the fixed suites, or {@code scripts.services} suites from {@code scripts.seed} on, each with {@code scripts.count} scripts. */
-@Tag("long")
+@Tag("slow")
 class MonolithComparisonIT {
 
     private static final int MAX_FAILURES = 3;

@@ -14,8 +14,8 @@
  *   <li>The only refusals are the documented ones in {@code Manual}.
  * </ul>
  *
- * <p>{@code -Pexhaustive} runs a fixed set that covers every possible pair of values ({@code PairwiseTest}). CI runs the eight
- * services that add the most pairs to that set, and {@code -Prandomized} runs 200 random services.
+ * <p>{@code .ci/release services} runs a fixed set that covers every possible pair of values ({@code PairwiseTest}). CI runs the eight
+ * services that add the most pairs to that set, and {@code -Dservices.count=200} runs 200 random services.
  *
  * <p>A failure prints its seed and the smallest failing service and plan that three minutes of shrinking
  * find.

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * Runs all features with retentions of seconds while processes restart. It runs only if its tag or name is selected.
  *
  * <pre>
- * mvn -Dgroups=soak -pl verification/soak -am verify -Dsoak.minutes=60 -Dsoak.rate=2
+ * mvn -Dskip.unit.tests -Dit.test=SoakIT -pl verification/soak -am verify -Dsoak.minutes=60 -Dsoak.rate=2
  * </pre>
  *
  * <p>{@code SoakIT} runs a {@link Deployment}: the sample, and two services with the features that it lacks. They have
@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
  * report warm-up as growth. Samples, class histograms and logs are written to {@code verification/soak/target/soak-*}.
  * With {@code -Dsoak.key-retention=off} the test must fail.
  */
-@Tag("soak")
+@Tag("campaign")
 class SoakIT {
 
     @Test

@@ -34,13 +34,13 @@ import tools.jackson.databind.json.JsonMapper;
  * only if its tag or name is selected, and needs the machine to itself.
  *
  * <pre>
- * mvn -Dgroups=starved -pl verification/soak -am verify -Dstarved.minutes=20
+ * mvn -Dskip.unit.tests -Dit.test=StarvedIT -pl verification/soak -am verify -Dstarved.minutes=20
  * </pre>
  *
  * <p>After each period without an election it starts more busy processes, and after each period with elections but
  * without a commit it ends some. Logs are written to {@code verification/soak/target/starved-*}.
  */
-@Tag("starved")
+@Tag("campaign")
 class StarvedIT {
 
     private static final Duration DURATION = Duration.ofMinutes(Long.getLong("starved.minutes", 20));

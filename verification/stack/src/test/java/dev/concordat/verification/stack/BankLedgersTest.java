@@ -11,9 +11,11 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the audit detects each kind of inconsistency, by creating it deliberately. */
+@Tag("slow")
 class BankLedgersTest {
 
     private static LocalPostgres server;

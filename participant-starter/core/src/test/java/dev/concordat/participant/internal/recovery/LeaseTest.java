@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -207,6 +208,7 @@ class LeaseTest {
 
     /** A branch is about to begin, and others are waiting behind it. */
     @Test
+    @Tag("slow")
     void probeDoesNotWaitForAHangingRenewal() {
         // Each name is awaited as long as a probe may take. With a single name, renewal and probe would end at the same
         // moment.

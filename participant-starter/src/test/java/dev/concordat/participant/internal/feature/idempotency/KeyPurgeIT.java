@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Tag("long")
+@Tag("slow")
 class KeyPurgeIT {
 
     private static final String TABLE = "concordat_idempotency";

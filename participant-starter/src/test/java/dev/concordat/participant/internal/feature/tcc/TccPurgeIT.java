@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 
-@Tag("long")
+@Tag("slow")
 class TccPurgeIT {
 
     private static final Gid.Owner OWNER = new Gid.Owner("concordat", new ParticipantName("bank"));

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a service that uses a database and a physical copy of it, which has the same system identifier and oid. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("slow")
 @Tag("postgresql")
 class ClonedDatabaseIT {
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests identifying the database behind a connection, against a real server. */
-@Tag("long")
+@Tag("slow")
 class ConnectionMetadataCacheIT {
 
     private final Dialects dialects = new Dialects();

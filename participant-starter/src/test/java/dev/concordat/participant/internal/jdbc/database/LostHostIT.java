@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.health.contributor.Status;
 
 /** Tests that a service stops waiting for a primary that is lost, and keeps waiting for one that is slow. */
-@Tag("long")
+@Tag("slow")
 @Tag("postgresql")
 @Timeout(120)
 class LostHostIT {

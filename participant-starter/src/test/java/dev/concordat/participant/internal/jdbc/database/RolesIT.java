@@ -28,7 +28,7 @@ import org.junit.jupiter.api.TestInstance;
  * settings.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("slow")
 @Tag("postgresql")
 class RolesIT {
 

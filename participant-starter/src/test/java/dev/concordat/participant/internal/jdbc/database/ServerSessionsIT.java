@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The contract of {@link ServerSessions}, for users without privileges. */
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class ServerSessionsIT {
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
 /** Tests a driver wrapper that changes the physical connection during one checkout, with early prepare. */
-@Tag("long")
+@Tag("slow")
 class SessionSwitchIT {
 
     private static final String INSERT = "insert into note values ('a') returning text";

@@ -468,7 +468,7 @@ class StatementsIT {
 
     /** It has its own server, because only a superuser can create the extension. */
     @Test
-    @Tag("long")
+    @Tag("slow")
     void foreignTableIsRejectedOnlyInABranchThatWrites() throws Exception {
         try (LocalPostgres server = LocalPostgres.start()) {
             Database admin = server.admin();

@@ -72,7 +72,7 @@ class FencePurgeIT {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("long")
+    @Tag("slow")
     void batchesStayCheapBehindTheRowsOfAnotherParticipant(MeteredDatabase.Product product) throws SQLException {
         try (MeteredDatabase metered = new MeteredDatabase(product)) {
             metered.insertFenceRows("bank", 10, 0, 1);

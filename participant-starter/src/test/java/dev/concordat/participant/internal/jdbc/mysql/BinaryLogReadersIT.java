@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Starts a service whose user sees the readers of the binary log. */
-@Tag("long")
+@Tag("slow")
 @Tag("mysql")
 @NeedsLocalMySql
 class BinaryLogReadersIT {

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Tests JDBC URLs with several hosts. */
-@Tag("long")
+@Tag("slow")
 @Tag("mysql")
 @Timeout(300)
 @NeedsLocalMySql

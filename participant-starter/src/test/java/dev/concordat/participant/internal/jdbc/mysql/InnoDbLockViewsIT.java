@@ -39,7 +39,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** Compares what the lock views yield with the waits that really exist. */
 @Tag("mysql")
-@Tag("long")
+@Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
 class InnoDbLockViewsIT {
 

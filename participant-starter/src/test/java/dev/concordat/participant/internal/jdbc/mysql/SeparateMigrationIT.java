@@ -31,6 +31,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Tests a service whose schema a separate job migrates or cleans while it runs. */
 @Tag("mysql")
+@Tag("slow")
 class SeparateMigrationIT {
 
     /** The poll would otherwise hide whether a first use creates the table. */

@@ -27,7 +27,7 @@ import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 /** Tests Hibernate's bulk updates of a joined hierarchy, which by default use a temporary table. */
 @ExtendWith(OutputCaptureExtension.class)
 @Timeout(120)
-@Tag("long")
+@Tag("slow")
 @Tag("mysql")
 class XaBulkUpdateIT {
 

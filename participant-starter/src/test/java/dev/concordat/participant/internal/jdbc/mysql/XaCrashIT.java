@@ -38,8 +38,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests crashes and disconnects, on a server of its own with a binary log. {@code -Dxa.races} sets the number of races. */
-@Tag("long")
-@Tag("mysql")
+@Tag("slow")
 @NeedsLocalMySql
 class XaCrashIT {
 
@@ -65,6 +64,7 @@ class XaCrashIT {
     }
 
     @Test
+    @Tag("mysql")
     void commitAfterARestartIsProvenByTheFenceRow() throws IOException {
         try (RoundTripCounter wire = new RoundTripCounter(SERVER.port());
                 XaFixture counted = new XaFixture(wire.before(fixture.database))) {
@@ -83,6 +83,7 @@ class XaCrashIT {
     }
 
     @Test
+    @Tag("mysql")
     void preparedBranchesSurviveAKillOfTheServerAndOpenOnesDoNot() {
         BranchKey committed = fixture.prepare("committed");
         BranchKey aborted = fixture.prepare("aborted");
@@ -104,7 +105,6 @@ class XaCrashIT {
 
     /** Resetting a connection that still holds its prepared branch makes MariaDB lose the next XA COMMIT. */
     @Test
-    @Tag("mariadb")
     void commitThatMariaDbOnlyReportsIsRetriedUntilItIsReal() throws SQLException {
         assumeTrue(SERVER.isMariaDb());
         BranchKey key = newKey("1");
@@ -134,6 +134,7 @@ class XaCrashIT {
     }
 
     @Test
+    @Tag("mysql")
     void branchThatALockTimeoutHasRolledBackIsNotPrepared() {
         BranchKey holder = fixture.prepare("locked");
 
@@ -149,6 +150,7 @@ class XaCrashIT {
     }
 
     @Test
+    @Tag("mysql")
     void noCommitIsLostThatRacesWithTheDisconnect() throws Exception {
         int races = Integer.getInteger("xa.races", 300);
         ExecutorService closer = Executors.newSingleThreadExecutor();

@@ -43,6 +43,7 @@ import org.springframework.jdbc.core.ConnectionCallback;
 @EnumSource(MySqlDriver.class)
 @Tag("mysql")
 @Timeout(120)
+@Tag("slow")
 class XaSessionProfileIT {
 
     private static final Database DATABASE = MySqlServer.shared().createDatabase();

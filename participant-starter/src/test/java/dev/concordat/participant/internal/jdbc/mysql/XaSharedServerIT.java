@@ -43,7 +43,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * Kills a server with a binary log while a service and another XA user prepare and commit. Every acknowledged prepare must
  * commit afterwards. {@code -Dxa.kills} sets the kills per test.
  */
-@Tag("exhaustive")
+@Tag("campaign")
 @Timeout(600)
 @Tag("mysql")
 @NeedsLocalMySql

@@ -47,7 +47,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @ParameterizedClass
 @EnumSource(MySqlDriver.class)
 @Timeout(120)
-@Tag("long")
+@Tag("slow")
 @Tag("mysql")
 class XaStatementsIT {
 

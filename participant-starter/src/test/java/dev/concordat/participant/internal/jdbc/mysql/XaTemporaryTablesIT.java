@@ -31,7 +31,7 @@ import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 
 /** Tests temporary tables in MariaDB, which reports them like writes to non-transactional tables. */
 @Timeout(120)
-@Tag("long")
+@Tag("slow")
 class XaTemporaryTablesIT {
 
     private static final List<String> COPY = List.of(

@@ -37,6 +37,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Tests the PostgreSQL behavior that the design relies on, and the prepare batch that uses it. */
 @Tag("postgresql")
+@Tag("slow")
 class GuardedPrepareIT {
 
     private static final Gid.Owner OWNER = new Gid.Owner("concordat", new ParticipantName("bank"));
@@ -195,7 +196,7 @@ class GuardedPrepareIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void abortsAndPreparesThatRaceNeverLeaveAnOrphan() throws Exception {
         ExecutorService pool = Executors.newFixedThreadPool(2);
         try {

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the transaction that begins with the query for a session's profile, before it is certain to be held. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("postgresql")
+@Tag("slow")
 class HeldStartIT {
 
     private final Database database = PostgresServer.shared().createDatabase();

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Counts the round trips of a conversation on PostgreSQL. */
 @Tag("postgresql")
+@Tag("slow")
 class PostgresConversationCostIT extends ConversationCostContract {
 
     private final Database direct = PostgresServer.shared().createDatabase();

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.TestInstance;
 /** Tests the locks that the prepare batch may wait for, and the limits on those waits. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("postgresql")
+@Tag("slow")
 class PrepareWaitsIT {
 
     private static final Duration SHORT = Duration.ofMillis(300);

@@ -60,7 +60,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("long")
 class DubboTest {
 
     private static final GlobalTransactionOptions DEFAULTS = GlobalTransactionOptions.DEFAULTS;
@@ -126,7 +125,6 @@ class DubboTest {
 
     @ParameterizedTest
     @CsvSource({"dubbo, plain", "tri, plain", "dubbo, async-context", "tri, async-context"})
-    @Tag("smoke")
     void aCallCommitsAndAbortsWithItsTransaction(String protocol, String item) {
         Stock remote = shop.refer(stock.url(protocol));
 
@@ -175,6 +173,7 @@ class DubboTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"dubbo", "tri"})
+    @Tag("slow")
     void transactionsThatUpdateOneRowAndCallAgainAllCommit(String protocol) {
         Stock remote = shop.refer(stock.url(protocol));
         stock.bean(JdbcClient.class).sql("insert into items values ('')").update();
@@ -206,6 +205,7 @@ class DubboTest {
 
     @ParameterizedTest
     @CsvSource({"dubbo, thrown", "tri, thrown", "dubbo, wrapped", "tri, wrapped"})
+    @Tag("slow")
     void aFailedCallIsUndoneAlone(String protocol, String item) {
         Stock remote = shop.refer(stock.url(protocol));
 
@@ -279,6 +279,7 @@ class DubboTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"dubbo", "tri"})
+    @Tag("slow")
     void aCallBackToTheInitiatorIsAtomic(String protocol) {
         Stock remote = shop.refer(stock.url(protocol));
         stock.bean(StockService.class).next = stock.refer(shop.url(protocol));
@@ -308,6 +309,7 @@ class DubboTest {
 
     @ParameterizedTest
     @CsvSource({"dubbo, roundrobin", "tri, roundrobin", "dubbo, consistenthash"})
+    @Tag("slow")
     void aConversationFindsItsInstance(String protocol, String balancer) {
         Stock remote = shop.refer(both(protocol), "loadbalance", balancer);
 
@@ -324,6 +326,7 @@ class DubboTest {
 
     @ParameterizedTest
     @CsvSource({"dubbo, failover", "tri, failover", "dubbo, failsafe", "dubbo, failback"})
+    @Tag("slow")
     void aTimeoutAbortsWhateverTheClusterDoes(String protocol, String cluster) {
         Stock remote = impatient(protocol, "cluster", cluster);
 
@@ -334,6 +337,7 @@ class DubboTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"dubbo", "tri"})
+    @Tag("slow")
     void aCallOverTheExecutesLimitFailsOver(String protocol) {
         Stock any = shop.refer(both(protocol), "loadbalance", "roundrobin");
 
@@ -360,6 +364,7 @@ class DubboTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"dubbo", "tri"})
+    @Tag("slow")
     void aCallThatMissesItsHolderKeepsTheExecutesLimit(String protocol) {
         Stock holder = shop.refer(otherStock.url(protocol));
         Stock any = shop.refer(both(protocol), "loadbalance", "roundrobin");
@@ -371,6 +376,7 @@ class DubboTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"dubbo", "tri"})
+    @Tag("slow")
     void aCallThatNeverConnectedFailsAlone(String protocol) {
         Stock remote = shop.refer(stock.url(protocol));
         Stock stopped = shop.refer(protocol + "://" + ClosedPort.ADDRESS, "check", "false");
@@ -386,6 +392,7 @@ class DubboTest {
     }
 
     @Test
+    @Tag("slow")
     void aMockDoesNotHideATimeout() {
         Stock remote = shop.refer(stock.url("dubbo"), "timeout", "300", "retries", "0", "mock", "return mocked");
 
@@ -393,6 +400,7 @@ class DubboTest {
     }
 
     @Test
+    @Tag("slow")
     void aToleratedTimeoutCommitsOnlyTheRetry() {
         Stock remote = impatient("dubbo", "cluster", "failover");
 
@@ -402,6 +410,7 @@ class DubboTest {
     }
 
     @Test
+    @Tag("slow")
     void aConversationCannotCommitTheWriteOfALostCall() {
         Stock remote = shop.refer(stock.url("dubbo"));
         Stock once = shop.refer(stock.url("dubbo"), "timeout", "300", "retries", "0");
@@ -474,6 +483,7 @@ class DubboTest {
     }
 
     @Test
+    @Tag("slow")
     void anExcludedServiceCommitsIndependently() {
         Stock byMethod = shop.refer(stock.url("dubbo"));
         Stock byApplication = shop.refer(stock.url("tri") + "?application=ids");

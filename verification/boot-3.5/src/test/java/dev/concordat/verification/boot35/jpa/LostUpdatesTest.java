@@ -50,7 +50,7 @@ import org.springframework.web.bind.annotation.RestController;
         })
 @ConcordatTest
 @DirtiesContext
-@Tag("long")
+@Tag("slow")
 class LostUpdatesTest {
 
     @AutoClose

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The crash matrix of concurrent conversations, whose commits share a request and prepare orders.
  * {@code crash.points} selects points.
  */
-@Tag("long")
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("crash")
 class CommitBatchCrashIT {
@@ -51,7 +51,7 @@ class CommitBatchCrashIT {
         callersAndDatabasesAgreeAfterAFailure(FailureMode.KILL, BatchPoint.C7_BATCH_DECIDED_BEFORE_THE_RESPONSE);
     }
 
-    @Tag("exhaustive")
+    @Tag("campaign")
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("rows")
     void callersAndDatabasesAgreeAfterAFailure(FailureMode mode, BatchPoint point) {

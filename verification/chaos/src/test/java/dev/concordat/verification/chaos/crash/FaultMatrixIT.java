@@ -20,9 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the fault-matrix scenarios that involve more than, or something other than, a crash at one point. They use conversations
- * unless a name or parameter says otherwise. The slow ones are tagged {@code exhaustive}.
+ * unless a name or parameter says otherwise. The slow ones are tagged {@code campaign}.
  */
-@Tag("long")
+@Tag("slow")
 @Tag("crash")
 class FaultMatrixIT {
 
@@ -85,7 +85,7 @@ class FaultMatrixIT {
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void earlyPreparedBranchesOfADeadInitiatorRollBack() {
         participants.initiatorDiesAfterEarlyPrepare();
     }
@@ -114,7 +114,7 @@ class FaultMatrixIT {
         "P2_WORKED_AND_NOT_PREPARED, ON_RETURN",
         "P4_PREPARED_AND_NOT_VOTED, ON_RETURN"
     })
-    @Tag("exhaustive")
+    @Tag("campaign")
     void transactionStaysAtomicWhenTheDatabaseCrashes(CrashPoint at, PrepareMode mode) {
         assumeTrue(at.isAvailable(), "needs MariaDB");
         databases.databaseCrash(at, mode);
@@ -128,33 +128,33 @@ class FaultMatrixIT {
                 "P5_COMMIT_RECEIVED",
                 "P6_COMMITTED_AND_NOT_ACKNOWLEDGED"
             })
-    @Tag("exhaustive")
+    @Tag("campaign")
     void transactionStaysAtomicWhenTheDatabaseLosesPower(CrashPoint at) {
         assumeTrue(crashFixture.hasDisks(), DiskPrerequisites::text);
         databases.databasePowerLoss(at);
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void poolsRecoverAfterADatabaseRestart() {
         databases.databaseRestart();
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void withoutSlotsNewWorkIsRefusedAndPreparedWorkCommits() {
         databases.slotsExhausted();
     }
 
     @ParameterizedTest(name = "committed by hand: {0}")
     @ValueSource(booleans = {true, false})
-    @Tag("exhaustive")
+    @Tag("campaign")
     void manuallyFinishedBranchIsReportedAsCommittedOrHazard(boolean committed) {
         databases.completedManually(committed);
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void manuallyCommittedBranchIsNeverReportedAsAborted() {
         databases.committedByHandAndAborted();
     }
@@ -172,13 +172,13 @@ class FaultMatrixIT {
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void pausedLeaderReturnsNoStaleRead() {
         coordinators.pausedLeaderServesNoStaleReads(2);
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void everyNodeReturnsADecisionThatAnyNodeAcknowledged() {
         coordinators.readsAreRecent(50);
     }
@@ -191,7 +191,7 @@ class FaultMatrixIT {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("exhaustive")
+    @Tag("campaign")
     void latePrepareLeavesNothingPrepared(PrepareMode mode) {
         databases.prepareAfterTheAbort(mode);
     }
@@ -213,20 +213,20 @@ class FaultMatrixIT {
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void onlyOneOfTwoInstancesPreparesTheSameBranchEarly() {
         participants.twoInstancesDoTheSameBranch();
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void deadParticipantDoesNotBlockOtherTransactions() {
         participants.participantDown();
     }
 
     @Test
     @EnabledIfSystemProperty(named = "crash.ways", matches = ".+", disabledReason = "takes long")
-    @Tag("exhaustive")
+    @Tag("campaign")
     void floodOfAbandonedTransactionsDoesNotBlockOtherClients() {
         coordinators.begunAndNeverCommitted(100_000);
     }
@@ -237,14 +237,14 @@ class FaultMatrixIT {
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void preparedWorkSurvivesADatabaseDiskFailure() {
         assumeTrue(crashFixture.hasDisks(), DiskPrerequisites::text);
         disks.databaseDiskFailure();
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("campaign")
     void preparedWorkFinishesAfterTheDatabaseDiskFillsUp() {
         assumeTrue(crashFixture.hasDisks(), DiskPrerequisites::text);
         disks.databaseDiskFull();
@@ -252,7 +252,7 @@ class FaultMatrixIT {
 
     @Test
     @EnabledIfSystemProperty(named = "crash.ways", matches = ".+", disabledReason = "takes long")
-    @Tag("exhaustive")
+    @Tag("campaign")
     void followerRecoversFromASecondCrashDuringCatchUp() {
         coordinators.followerCrashDuringCatchUp();
     }

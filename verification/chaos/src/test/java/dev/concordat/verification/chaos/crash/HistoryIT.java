@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
  * Runs concurrent clients while one leader is paused and another is killed. Their history must be linearizable, and the
  * balances must match it.
  */
-@Tag("exhaustive")
+@Tag("campaign")
 @Tag("crash")
 class HistoryIT {
 

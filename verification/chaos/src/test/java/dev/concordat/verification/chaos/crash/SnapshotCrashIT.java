@@ -19,8 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Kills a follower, or cuts its power, at each step of installing a snapshot. It must rejoin with one start.
  * {@code crash.points} selects points, and {@code crash.ways} one of the two failures.
  */
-@Tag("long")
-@Tag("exhaustive")
+@Tag("campaign")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("crash")
 class SnapshotCrashIT {

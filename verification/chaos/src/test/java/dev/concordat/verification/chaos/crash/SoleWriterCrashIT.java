@@ -41,7 +41,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
  * The crash matrix of one-phase commits and of commits whose orders are delayed. There is one coordinator, so that a
  * resent commit cannot connect, which must not be taken for an abort. {@code crash.points} selects points.
  */
-@Tag("long")
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("crash")
 class SoleWriterCrashIT {
@@ -119,7 +119,7 @@ class SoleWriterCrashIT {
         callerAndDatabaseAgreeAfterAFailure(FailureMode.KILL, SoleWriterPoint.ONE_PHASE_COMMITTED_AND_NOT_REPORTED);
     }
 
-    @Tag("exhaustive")
+    @Tag("campaign")
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("rows")
     void callerAndDatabaseAgreeAfterAFailure(FailureMode mode, SoleWriterPoint point) {

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.verification.stack.host.Host;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class FirewallTest {
 
     private final Host one = new Host("n1", "10.0.0.1", "x-n1");

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class BankCheckTest {
 
     private static final Map<String, Long> INITIAL = Map.of("bank-a/1", 100L, "bank-b/1", 100L, "bank-b/2", 100L);

@@ -2,9 +2,11 @@ package dev.concordat.verification.chaos.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
+@Tag("slow")
 class ResponseClassifierTest {
 
     private final JsonMapper json = new JsonMapper();

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.verification.chaos.schedule.Round;
 import dev.concordat.verification.chaos.schedule.Scenarios;
 import java.util.Properties;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class SettingsTest {
 
     @Test

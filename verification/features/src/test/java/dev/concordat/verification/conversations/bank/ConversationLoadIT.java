@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that three banks with default pools, JPA and open-in-view commit all transfers of many concurrent callers. */
-@Tag("exhaustive")
+@Tag("campaign")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConversationLoadIT {
 

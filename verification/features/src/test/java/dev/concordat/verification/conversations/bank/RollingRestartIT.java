@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replaces the three instances of a called bank one after the other, while conversations of two calls keep arriving. */
-@Tag("exhaustive")
+@Tag("campaign")
 class RollingRestartIT {
 
     private static final int CALLERS = 6;

@@ -35,7 +35,7 @@ import org.springframework.web.client.RestClientException;
 
 /** Tests conversations with two services, each with one database and two instances that are called round-robin. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("slow")
 class ClinicIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Tests that the rows read for one batch do not grow with the backlog, even if the statistics show an empty table. */
-@Tag("long")
+@Tag("slow")
 class BacklogScanIT {
 
     private static final int BACKLOG = 10_000;

@@ -170,7 +170,7 @@ class HeldRowsIT {
     }
 
     @Nested
-    @Tag("long")
+    @Tag("slow")
     class MariaDb extends Cases {
 
         @AutoClose

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Runs relays against a fake broker. Delays are counted in messages, so the results do not depend on the machine. */
-@Tag("long")
+@Tag("slow")
 @ParameterizedClass
 @ValueSource(strings = {"postgresql", "mariadb"})
 class RelaySchedulingIT {

@@ -15,11 +15,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares generated JDBC programs with and without the starter. The package's documentation has the details. */
-@Tag("long")
+@Tag("slow")
 @Tag("randomized")
 class JdbcSessionsIT {
 
-    private static final int PROGRAMS_PER_SERVICE = Integer.getInteger("sessions.count", 100);
+    private static final int PROGRAMS_PER_SERVICE = 100 * Integer.getInteger("test.factor", 1);
 
     @Tag("postgresql")
     @ParameterizedTest(name = "declared={0}")

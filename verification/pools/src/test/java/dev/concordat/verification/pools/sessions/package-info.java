@@ -17,7 +17,7 @@
  * on, and have no roles, locks, calls back or early prepare. {@code Caller} replaces HTTP and the coordinator.
  *
  * <p>There are four services: PostgreSQL and MariaDB, with and without a declared
- * setting. Each runs the seeds below {@code -Dsessions.count}, which {@code -Prandomized} raises. {@code -Dtest.mysql} selects MySQL
+ * setting. Each runs the seeds below 100 times {@code -Dtest.factor}. {@code -Dtest.mysql} selects MySQL
  * and its driver. A failure prints the shortest program that shrinking finds, and the command that replays its seed:
  *
  * <pre>

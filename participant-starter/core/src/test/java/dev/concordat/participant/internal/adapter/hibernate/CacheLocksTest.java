@@ -33,7 +33,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * Tests that data changed by a branch is read from the database between the end of its local transaction and its
  * outcome.
  */
-@Tag("long")
+@Tag("slow")
 class CacheLocksTest {
 
     private static final String NOTES = Note.class.getName();

@@ -28,7 +28,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Tests that a participant accepts or rejects with a problem response any input from a caller, and never fails.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Tag("long")
+@Tag("slow")
 @Tag("randomized")
 class WebFuzzTest {
 
@@ -121,7 +121,7 @@ class WebFuzzTest {
     }
 
     private static void fuzz(String right, int usual, Check check) {
-        int inputs = Integer.getInteger("fuzz.inputs", usual);
+        int inputs = Integer.getInteger("fuzz.inputs", usual * Integer.getInteger("test.factor", 1));
         long first = Long.getLong("fuzz.seed", 1);
         int taken = 0;
         for (long seed = first; seed < first + inputs; seed++) {

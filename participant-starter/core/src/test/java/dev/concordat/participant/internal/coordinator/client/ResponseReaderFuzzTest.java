@@ -27,7 +27,7 @@ class ResponseReaderFuzzTest {
 
     @Test
     void resultDoesNotDependOnSplitsAndTimeouts() {
-        int inputs = Integer.getInteger("fuzz.inputs", 20_000);
+        int inputs = Integer.getInteger("fuzz.inputs", 20_000 * Integer.getInteger("test.factor", 1));
         long first = Long.getLong("fuzz.seed", 1);
         int accepted = 0;
         for (long seed = first; seed < first + inputs; seed++) {

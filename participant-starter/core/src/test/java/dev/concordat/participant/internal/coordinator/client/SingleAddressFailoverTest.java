@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -91,6 +92,7 @@ class SingleAddressFailoverTest {
     }
 
     @Test
+    @Tag("slow")
     void commitsLeaveANodeWhoseMachineDiedAfterOnePooledConnection() {
         CoordinatorClient client = connectedClient(Duration.ofSeconds(2));
         balancer.silence(faultyUrl);

@@ -29,7 +29,7 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
 /** Tests a coordinator client whose nodes come from an application's own {@link DiscoveryClient}. */
-@Tag("long")
+@Tag("slow")
 class DiscoveryClientTest {
 
     private static final Duration BUDGET = Duration.ofSeconds(20);

@@ -35,6 +35,7 @@ import javax.cache.annotation.CacheValue;
 import javax.cache.configuration.MutableConfiguration;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -257,6 +258,7 @@ class CacheGuardTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"evict", "clear", "put", "remove"})
+    @Tag("slow")
     void entryOfACallThatNeverFinishesIsCachedAgainAfterTheTimeout(String change) {
         runIn(scope(TestRules.CONVERSATION), () -> change(change));
 

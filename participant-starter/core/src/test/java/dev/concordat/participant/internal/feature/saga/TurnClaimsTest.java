@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests resumes that must leave the saga suspended. */
@@ -55,6 +56,7 @@ class TurnClaimsTest {
     }
 
     @Test
+    @Tag("slow")
     void leavesASagaAloneThatOnlyThisClockShowsAsExpired() throws IOException {
         deadline = Instant.now().minusSeconds(3_600);
 

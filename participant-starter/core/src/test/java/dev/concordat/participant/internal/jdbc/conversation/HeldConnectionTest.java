@@ -23,6 +23,7 @@ import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.mockito.InOrder;
@@ -109,6 +110,7 @@ class HeldConnectionTest {
     }
 
     @Test
+    @Tag("slow")
     void connectionIsAbortedIfItsQueryCannotBeCancelled() throws Exception {
         CountDownLatch taken = new CountDownLatch(1);
         CountDownLatch finished = new CountDownLatch(1);

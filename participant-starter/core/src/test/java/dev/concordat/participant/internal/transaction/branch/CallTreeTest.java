@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * Runs random conversations of up to four levels through real registries, with lists as databases. Calls succeed, fail
  * or are lost, and every caller continues. A commit must contain exactly the writes whose calls all succeeded.
  */
-@Tag("long")
+@Tag("slow")
 class CallTreeTest {
 
     private static final int SEEDS = 50_000;

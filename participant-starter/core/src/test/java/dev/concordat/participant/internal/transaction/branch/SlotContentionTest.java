@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Simulates two services on one server, with far more callers than slots. Each transaction needs a branch at both
  * services. The simulation is seeded, and its clock ticks in milliseconds.
  */
-@Tag("long")
+@Tag("slow")
 class SlotContentionTest {
 
     private static final int SLOTS = 24;
