@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
-import dev.concordat.participant.internal.spring.settings.StarterSettings;
+import dev.concordat.participant.internal.spring.startup.StarterSettings;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.verification.support.Database;

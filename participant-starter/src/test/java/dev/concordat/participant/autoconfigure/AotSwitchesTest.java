@@ -2,8 +2,8 @@ package dev.concordat.participant.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.internal.spring.settings.AotSwitches;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
+import dev.concordat.participant.internal.spring.startup.AotSwitches;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

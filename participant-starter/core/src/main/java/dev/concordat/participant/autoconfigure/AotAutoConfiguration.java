@@ -1,6 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.internal.spring.settings.AotSwitches;
+import dev.concordat.participant.internal.spring.startup.AotSwitches;
 import java.util.Map;
 import java.util.TreeMap;
 import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;

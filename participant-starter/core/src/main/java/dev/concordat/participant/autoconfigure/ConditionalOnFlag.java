@@ -1,6 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.internal.spring.settings.AotSwitches;
+import dev.concordat.participant.internal.spring.startup.AotSwitches;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;

@@ -18,8 +18,8 @@ import dev.concordat.participant.internal.recovery.lifecycle.ParticipantLifecycl
 import dev.concordat.participant.internal.spring.properties.CoordinatorServiceProperties;
 import dev.concordat.participant.internal.spring.properties.ShutdownProperties;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
-import dev.concordat.participant.internal.spring.settings.OwnAddress;
-import dev.concordat.participant.internal.spring.settings.WebServerShutdown;
+import dev.concordat.participant.internal.spring.startup.OwnAddress;
+import dev.concordat.participant.internal.spring.startup.WebServerShutdown;
 import dev.concordat.participant.internal.transaction.incoming.CallerConnections;
 import dev.concordat.participant.internal.transaction.initiator.OwnBranches;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;

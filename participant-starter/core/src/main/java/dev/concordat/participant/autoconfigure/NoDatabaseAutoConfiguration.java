@@ -1,6 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.internal.spring.settings.AotSwitches;
+import dev.concordat.participant.internal.spring.startup.AotSwitches;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;

@@ -1,6 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.internal.spring.settings.StarterSettings;
+import dev.concordat.participant.internal.spring.startup.StarterSettings;
 import dev.concordat.participant.internal.support.MemberCheck;
 import dev.concordat.protocol.internal.settings.SettingValues;
 import org.springframework.beans.factory.config.BeanDefinition;

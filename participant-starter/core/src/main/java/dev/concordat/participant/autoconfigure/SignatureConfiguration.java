@@ -2,9 +2,9 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.adapter.actuator.SecretSanitizer;
 import dev.concordat.participant.internal.spring.properties.SignatureProperties;
-import dev.concordat.participant.internal.spring.settings.AotSwitches;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.participant.internal.spring.settings.TrainingRun;
+import dev.concordat.participant.internal.spring.startup.AotSwitches;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import java.net.URI;
 import java.time.InstantSource;

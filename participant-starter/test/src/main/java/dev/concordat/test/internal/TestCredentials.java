@@ -2,7 +2,7 @@ package dev.concordat.test.internal;
 
 import dev.concordat.participant.autoconfigure.ConcordatConnectionDetails;
 import dev.concordat.participant.internal.spring.properties.SignatureProperties;
-import dev.concordat.participant.internal.spring.settings.StarterSettings;
+import dev.concordat.participant.internal.spring.startup.StarterSettings;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;

@@ -1,4 +1,4 @@
-/** Checks and resolves the settings of an application, and its Spring Boot version. */
+/** Resolves the settings that name a file or an SSL bundle, and reports an invalid one. */
 @NullMarked
 package dev.concordat.participant.internal.spring.settings;
 

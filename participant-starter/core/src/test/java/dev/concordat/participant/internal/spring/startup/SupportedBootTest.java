@@ -1,7 +1,7 @@
-package dev.concordat.participant.internal.spring.settings;
+package dev.concordat.participant.internal.spring.startup;
 
-import static dev.concordat.participant.internal.spring.settings.SupportedBoot.BOOT_3_STARTER;
-import static dev.concordat.participant.internal.spring.settings.SupportedBoot.BOOT_4_STARTER;
+import static dev.concordat.participant.internal.spring.startup.SupportedBoot.BOOT_3_STARTER;
+import static dev.concordat.participant.internal.spring.startup.SupportedBoot.BOOT_4_STARTER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

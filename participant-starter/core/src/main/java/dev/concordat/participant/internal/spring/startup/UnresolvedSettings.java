@@ -1,5 +1,6 @@
-package dev.concordat.participant.internal.spring.settings;
+package dev.concordat.participant.internal.spring.startup;
 
+import dev.concordat.participant.internal.spring.settings.TrainingRun;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package dev.concordat.participant.internal.spring.settings;
+package dev.concordat.participant.internal.spring.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.concordat.participant.internal.spring.settings;
+package dev.concordat.participant.internal.spring.startup;
 
 import java.time.Duration;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;

@@ -1,4 +1,4 @@
-package dev.concordat.participant.internal.spring.settings;
+package dev.concordat.participant.internal.spring.startup;
 
 import static dev.concordat.participant.internal.transaction.incoming.HolderLocator.URL_SUFFIX;
 

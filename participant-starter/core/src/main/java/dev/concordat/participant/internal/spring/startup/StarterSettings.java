@@ -1,5 +1,7 @@
-package dev.concordat.participant.internal.spring.settings;
+package dev.concordat.participant.internal.spring.startup;
 
+import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
+import dev.concordat.participant.internal.spring.settings.TrainingRun;
 import dev.concordat.protocol.internal.UserInput;
 import dev.concordat.protocol.internal.settings.CredentialsCheck;
 import dev.concordat.protocol.internal.settings.SettingFinding;
