@@ -33,7 +33,7 @@
     <module>participant-starter/boot3</module>
     <module>participant-starter/bom</module>
     <module>coordinator</module>
-    <!-- Also lists sample-bank, because the same builds leave out both. -->
+    <module>sample-bank</module>
     <module>verification</module>
     <!-- Last, so that the model checker does not delay the modules that all others wait for. -->
     <module>docs/spec</module>

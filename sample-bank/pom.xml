@@ -12,8 +12,10 @@
   <name>Concordat :: sample-bank</name>
   <modules>
     <module>common</module>
+    <module>database</module>
     <module>bank</module>
     <module>transfer</module>
+    <module>driver</module>
     <module>demo</module>
   </modules>
 
@@ -26,6 +28,11 @@
       <dependency>
         <groupId>dev.concordat</groupId>
         <artifactId>concordat-sample-common</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.concordat</groupId>
+        <artifactId>concordat-sample-database</artifactId>
         <version>${project.version}</version>
       </dependency>
     </dependencies>

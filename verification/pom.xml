@@ -42,7 +42,6 @@
       <id>all-modules</id>
       <activation><activeByDefault>true</activeByDefault></activation>
       <modules>
-        <module>../sample-bank</module>
         <module>stack</module>
         <module>apps</module>
         <module>boot</module>
@@ -70,7 +69,6 @@
     <profile>
       <id>benchmark</id>
       <modules>
-        <module>../sample-bank</module>
         <module>stack</module>
         <module>benchmark/seata-server</module>
         <module>benchmark</module>
@@ -78,14 +76,10 @@
         <module>chaos</module>
       </modules>
     </profile>
+    <!-- These switch the default profile off. -->
     <profile>
       <id>demo</id>
-      <modules>
-        <module>../sample-bank</module>
-        <module>stack</module>
-      </modules>
     </profile>
-    <!-- Switches the default profile off. -->
     <profile>
       <id>release</id>
     </profile>

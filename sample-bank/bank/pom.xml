@@ -66,7 +66,7 @@
     </dependency>
     <dependency>
       <groupId>dev.concordat</groupId>
-      <artifactId>concordat-verification-support</artifactId>
+      <artifactId>concordat-sample-database</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -83,7 +83,7 @@
     </dependency>
     <dependency>
       <groupId>dev.concordat</groupId>
-      <artifactId>concordat-verification-support</artifactId>
+      <artifactId>concordat-sample-database</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

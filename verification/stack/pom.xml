@@ -9,7 +9,7 @@
   </parent>
   <artifactId>concordat-verification-stack</artifactId>
   <name>Concordat :: verification :: stack</name>
-  <description>Runs the whole sample as real processes, with a load generator and ledger checks, for the demo, tests and chaos runs</description>
+  <description>Runs the whole sample as real processes for tests and chaos runs</description>
 
   <dependencies>
     <dependency>
@@ -23,6 +23,11 @@
           <artifactId>testcontainers-postgresql</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.concordat</groupId>
+      <artifactId>concordat-sample-driver</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>

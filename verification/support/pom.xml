@@ -9,7 +9,7 @@
   </parent>
   <artifactId>concordat-verification-support</artifactId>
   <name>Concordat :: verification :: support</name>
-  <description>Runs database servers and Java services for tests and the demo, as processes that end with their parent</description>
+  <description>Runs database servers and Java services for tests, as processes that end with their parent</description>
 
   <properties>
     <!-- Same as the starter, whose tests use this module: Maven's own JVM, which may be Java 17, scans those tests to

@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.springframework.test.web.servlet.request.MockMvcRequestBuilders.post;
 import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.status;
 
+import dev.concordat.sample.database.SamplePostgres;
 import dev.concordat.test.CallerTransaction;
 import dev.concordat.test.ConcordatTest;
 import dev.concordat.test.ConcordatTester;
-import dev.concordat.verification.support.Database;
-import dev.concordat.verification.support.PostgresServer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +32,7 @@ import org.springframework.web.client.RestClient;
 @Tag("slow")
 class BankApplicationTest {
 
-    private static final Database DATABASE = PostgresServer.shared().createDatabase();
+    private static final String DATABASE_URL = SamplePostgres.shared().createDatabase("bank");
     private static final String HEADER = "Concordat-Transaction";
 
     @LocalServerPort
@@ -46,9 +45,7 @@ class BankApplicationTest {
 
     @DynamicPropertySource
     static void database(DynamicPropertyRegistry registry) {
-        registry.add("spring.datasource.url", DATABASE::url);
-        registry.add("spring.datasource.username", DATABASE::user);
-        registry.add("spring.datasource.password", DATABASE::password);
+        registry.add("spring.datasource.url", () -> DATABASE_URL);
     }
 
     @BeforeEach

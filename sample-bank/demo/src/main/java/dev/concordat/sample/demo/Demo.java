@@ -1,9 +1,5 @@
 package dev.concordat.sample.demo;
 
-import dev.concordat.verification.stack.EffectAudit;
-import dev.concordat.verification.stack.Stack;
-import dev.concordat.verification.stack.StackPlan;
-import dev.concordat.verification.support.JavaProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -52,57 +48,58 @@ final class Demo {
             portConflicts.forEach(terminal::line);
             return 1;
         }
-        deleteOldLogs();
+        prepareLogs();
         terminal.heading("Concordat: atomic money transfers between two databases");
         terminal.line(terminal.dim("Output of each process: " + settings.logs()));
         terminal.line("");
-        Stack stack = start();
-        boolean clean = new DemoScenario(stack, settings, terminal).run();
+        Deployment deployment = start();
+        boolean clean = new DemoScenario(deployment, settings, terminal).run();
         if (!settings.exit()) {
-            serve(stack);
+            serve(deployment);
         }
+        // Shutdown hooks run concurrently, so MariaDB's would stop it before the services.
+        deployment.close();
         return clean ? 0 : 1;
     }
 
-    private Stack start() {
-        StackPlan plan = new StackPlan(settings.repository(), settings.logs(), settings.ports(), EffectAudit.ENABLED);
+    private Deployment start() {
         Stopwatch watch = new Stopwatch();
         terminal.line(terminal.dim("Starting the databases, the coordinators and the services"));
-        Stack stack = Stack.prepare(plan, settings.onMariaDb());
-        Runtime.getRuntime().addShutdownHook(new Thread(stack::close, "end of the demo"));
+        Deployment deployment = new Deployment(settings);
+        Runtime.getRuntime().addShutdownHook(new Thread(deployment::close, "end of the demo"));
         var ports = settings.ports();
-        printStarted("PostgreSQL, durable", "127.0.0.1:" + ports.postgres(), watch);
+        printStarted("PostgreSQL, durable", "127.0.0.1:" + deployment.postgresPort(), watch);
         if (!settings.onMariaDb().isEmpty()) {
             printStarted("MariaDB, durable", "for " + String.join(", ", settings.onMariaDb()), watch);
         }
-        stack.processes().forEach(JavaProcess::start);
-        stack.coordinators().forEach(JavaProcess::awaitReady);
+        deployment.servers().forEach(Server::start);
+        deployment.coordinators().forEach(Server::awaitReady);
         printStarted("3 coordinators", "http://127.0.0.1:" + joinPorts(ports.coordinators()), watch);
-        stack.processes().forEach(JavaProcess::awaitReady);
+        deployment.servers().forEach(Server::awaitReady);
         printStarted(
                 "2 banks, transfers",
                 "http://127.0.0.1:" + joinPorts(List.of(ports.bankA(), ports.bankB(), ports.transfer())),
                 watch);
-        return stack;
+        return deployment;
     }
 
     private void printStarted(String component, String location, Stopwatch watch) {
         terminal.line("%-20s %-34s %s".formatted(component, location, terminal.dim(watch.lap())));
     }
 
-    private void serve(Stack stack) {
-        String transfer = stack.transfer().url().toString();
+    private void serve(Deployment deployment) {
+        String transfer = deployment.transfer().url().toString();
         terminal.heading("Still running. Try these commands, and stop the demo with Ctrl-C:");
         terminal.line("curl -i " + transfer + "/transfers -H 'Content-Type: application/json' \\");
         terminal.line("     -d '{\"from\":\"bank-a/7\",\"to\":\"bank-b/12\",\"amount\":\"10.00\"}'");
-        terminal.line("curl " + stack.bankA().url() + "/accounts/7");
+        terminal.line("curl " + deployment.bankA().url() + "/accounts/7");
         terminal.line("curl " + transfer + "/total");
         terminal.line("curl " + transfer + "/audit");
-        String coordinator = stack.coordinators().getFirst().url().toString();
+        String coordinator = deployment.coordinators().getFirst().url().toString();
         terminal.line("curl '" + coordinator + "/v1/transactions?limit=1'");
         terminal.line("curl " + coordinator + "/v1/cluster");
         terminal.heading("The same transfer without the transfer service, as a plain REST caller (needs jq):");
-        printPlainTransfer(coordinator, stack);
+        printPlainTransfer(coordinator, deployment);
         terminal.line("");
         terminal.line("Web console: " + coordinator + "/console");
         terminal.line("");
@@ -113,7 +110,7 @@ final class Demo {
         }
     }
 
-    private void printPlainTransfer(String coordinator, Stack stack) {
+    private void printPlainTransfer(String coordinator, Deployment deployment) {
         """
         begun=$(curl -sS -X POST %1$s/v1/transactions)
         context="Concordat-Transaction: $(jq -r .context <<<"$begun")"
@@ -121,17 +118,14 @@ final class Demo {
         curl -sS -H "$context" -H "$json" -d '{"amount":"-10.00"}' %2$s/accounts/7/entries
         curl -sS -H "$context" -H "$json" -d '{"amount":"10.00"}' %3$s/accounts/12/entries
         curl -sS -H "$json" -d '{"calls":2}' %1$s/v1/transactions/$(jq -r .transaction <<<"$begun")/commit
-        """.formatted(coordinator, stack.bankA().url(), stack.bankB().url())
+        """.formatted(coordinator, deployment.bankA().url(), deployment.bankB().url())
                 .lines()
                 .forEach(terminal::line);
     }
 
-    /** Deletes the logs of the previous run. */
-    private void deleteOldLogs() {
-        if (!Files.isDirectory(settings.logs())) {
-            return;
-        }
-        try (Stream<Path> logs = Files.list(settings.logs())) {
+    /** Creates the directory for the logs, and deletes those of the previous run. */
+    private void prepareLogs() {
+        try (Stream<Path> logs = Files.list(Files.createDirectories(settings.logs()))) {
             for (Path log :
                     logs.filter(file -> file.toString().endsWith(".log")).toList()) {
                 Files.delete(log);

@@ -1,22 +1,21 @@
 package dev.concordat.sample.demo;
 
-import dev.concordat.verification.stack.Cluster;
-import dev.concordat.verification.stack.DirectTransfers;
-import dev.concordat.verification.stack.EffectAudit;
-import dev.concordat.verification.stack.Findings;
-import dev.concordat.verification.stack.Load;
-import dev.concordat.verification.stack.ReplyCount;
-import dev.concordat.verification.stack.Stack;
-import dev.concordat.verification.stack.TotalReads;
-import dev.concordat.verification.support.JavaProcess;
+import static dev.concordat.sample.demo.Polling.waitFor;
+
+import dev.concordat.sample.driver.DirectTransfers;
+import dev.concordat.sample.driver.EffectAudit;
+import dev.concordat.sample.driver.Findings;
+import dev.concordat.sample.driver.LeaderLookup;
+import dev.concordat.sample.driver.Load;
+import dev.concordat.sample.driver.ReplyCount;
+import dev.concordat.sample.driver.TotalReads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** The demo scenario: runs the transfers, kills the leading coordinator and then a bank, and audits the databases. */
@@ -26,7 +25,7 @@ final class DemoScenario {
     private static final int LEADER_SECONDS = 30;
     private static final Duration READ_PAUSE = Duration.ofMillis(500);
 
-    private final Stack stack;
+    private final Deployment deployment;
     private final DemoSettings settings;
     private final Terminal terminal;
     private final DirectTransfers direct;
@@ -34,17 +33,17 @@ final class DemoScenario {
     private final TotalReads consistentReads;
     private final TotalReads plainReads;
 
-    DemoScenario(Stack stack, DemoSettings settings, Terminal terminal) {
-        this.stack = stack;
+    DemoScenario(Deployment deployment, DemoSettings settings, Terminal terminal) {
+        this.deployment = deployment;
         this.settings = settings;
         this.terminal = terminal;
         this.direct = new DirectTransfers(
-                stack.coordinators().stream().map(JavaProcess::url).toList(),
-                stack.bankA().url(),
-                stack.bankB().url());
-        this.load = new Load(stack.transfer().url(), System.nanoTime(), direct);
-        this.consistentReads = TotalReads.consistent(stack.transfer().url());
-        this.plainReads = TotalReads.plain(stack.transfer().url());
+                deployment.coordinators().stream().map(Server::url).toList(),
+                deployment.bankA().url(),
+                deployment.bankB().url());
+        this.load = new Load(deployment.transfer().url(), System.nanoTime(), direct);
+        this.consistentReads = TotalReads.consistent(deployment.transfer().url());
+        this.plainReads = TotalReads.plain(deployment.transfer().url());
     }
 
     /** Runs the scenario and returns whether the audit is clean. */
@@ -61,7 +60,7 @@ final class DemoScenario {
         progress.start();
         CompletableFuture<Void> leaderRestart = after(0.2, clients, this::killLeader);
         // Does not wait for the leader's restart, which can outlast the load.
-        CompletableFuture<Void> bankRestart = after(0.5, clients, () -> killAndRestart(stack.bankB(), "a bank"));
+        CompletableFuture<Void> bankRestart = after(0.5, clients, () -> killAndRestart(deployment.bankB(), "a bank"));
         CompletableFuture.allOf(clients, readers, leaderRestart, bankRestart).join();
         progress.stop();
         terminal.line("all settled in " + watch.lap());
@@ -81,17 +80,23 @@ final class DemoScenario {
     }
 
     private CompletableFuture<Void> killLeader() {
-        Cluster cluster = new Cluster(stack.coordinators());
-        List<JavaProcess> found = new ArrayList<>();
-        waitFor(LEADER_SECONDS, () -> cluster.leader().map(found::add).isPresent());
+        LeaderLookup lookup = new LeaderLookup(Map.of());
+        List<Server> nodes = deployment.coordinators();
+        List<Server> found = new ArrayList<>();
+        waitFor(LEADER_SECONDS, () -> nodes.stream()
+                .flatMap(node -> lookup.reportedBy(node.url()).stream())
+                .flatMap(id -> nodes.stream().filter(node -> node.name().equals(id)))
+                .findFirst()
+                .map(found::add)
+                .isPresent());
         if (found.isEmpty()) {
-            throw new IllegalStateException("no coordinator reports a leader; see " + stack.logs());
+            throw new IllegalStateException("no coordinator reports a leader; see " + settings.logs());
         }
         return killAndRestart(found.getFirst(), "the leading coordinator");
     }
 
     /** Kills the process immediately and restarts it in the background, while the load and the scenario continue. */
-    private CompletableFuture<Void> killAndRestart(JavaProcess victim, String role) {
+    private CompletableFuture<Void> killAndRestart(Server victim, String role) {
         Stopwatch watch = new Stopwatch();
         victim.kill();
         terminal.line("%s  %s, %s".formatted(terminal.red("kill -9"), victim.name(), role));
@@ -116,8 +121,8 @@ final class DemoScenario {
     private boolean audit() {
         terminal.heading("Audit, read from the databases themselves");
         boolean drained =
-                waitFor(DRAIN_SECONDS, () -> stack.ledgers().prepared().isEmpty());
-        Findings found = stack.ledgers().audit();
+                waitFor(DRAIN_SECONDS, () -> deployment.ledgers().prepared().isEmpty());
+        Findings found = deployment.ledgers().audit();
         ReplyCount counts = load.counts();
         Set<String> lost = new TreeSet<>(counts.acknowledged());
         lost.removeAll(found.posted());
@@ -151,9 +156,10 @@ final class DemoScenario {
 
     private boolean auditEffects(int transfers) {
         terminal.heading("Effects outside the databases: a fee (TCC) and an event (outbox) per transfer");
-        boolean settled =
-                waitFor(DRAIN_SECONDS, () -> EffectAudit.of(stack).equals(EffectAudit.expectedAfter(transfers)));
-        EffectAudit found = EffectAudit.of(stack);
+        boolean settled = waitFor(
+                DRAIN_SECONDS,
+                () -> EffectAudit.of(deployment.transfer().url()).equals(EffectAudit.expectedAfter(transfers)));
+        EffectAudit found = EffectAudit.of(deployment.transfer().url());
         check("fees captured", "%,d".formatted(found.fees()), found.fees() == transfers);
         check("fees reserved, missing or surplus", "" + found.wrongFees(), found.wrongFees() == 0);
         check("events received", "%,d".formatted(found.events()), found.events() == transfers);
@@ -171,21 +177,5 @@ final class DemoScenario {
 
     private static String euros(long cents) {
         return "%,d.%02d".formatted(cents / 100, cents % 100);
-    }
-
-    private static boolean waitFor(int seconds, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > deadline) {
-                return false;
-            }
-            try {
-                TimeUnit.MILLISECONDS.sleep(50);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IllegalStateException("interrupted during the demo", e);
-            }
-        }
-        return true;
     }
 }

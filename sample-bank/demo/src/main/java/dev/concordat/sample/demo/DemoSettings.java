@@ -1,7 +1,8 @@
 package dev.concordat.sample.demo;
 
-import dev.concordat.verification.stack.StackPorts;
-import dev.concordat.verification.support.Ports;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,19 +25,21 @@ import java.util.stream.Stream;
  * @param exit whether to exit after the audit
  */
 record DemoSettings(
-        Path repository, Path logs, StackPorts ports, int transfers, int clients, Set<String> onMariaDb, boolean exit) {
+        Path repository, Path logs, Ports ports, int transfers, int clients, Set<String> onMariaDb, boolean exit) {
+
+    /** The listen ports. Each coordinator has one for HTTP and one for Raft, and PostgreSQL takes any free port for 0. */
+    record Ports(List<Integer> coordinators, List<Integer> raft, int transfer, int bankA, int bankB, int postgres) {}
 
     static DemoSettings fromSystemProperties() {
         int coordinator = number("coordinator-port", 8700);
         int raft = number("raft-port", 8801);
-        int postgres = number("postgres-port", 0);
-        var ports = new StackPorts(
+        var ports = new Ports(
                 List.of(coordinator, coordinator + 1, coordinator + 2),
                 List.of(raft, raft + 1, raft + 2),
                 number("transfer-port", 8710),
                 number("bank-a-port", 8711),
                 number("bank-b-port", 8712),
-                postgres == 0 ? Ports.free() : postgres);
+                number("postgres-port", 0));
         return new DemoSettings(
                 Path.of(System.getProperty("demo.repository", ".")),
                 Path.of(System.getProperty("demo.logs", "target/demo-logs")),
@@ -58,12 +61,21 @@ record DemoSettings(
         flags.put(ports.postgres(), "demo.postgres-port=…");
         List<String> conflicts = new ArrayList<>();
         flags.forEach((port, flag) -> {
-            if (!Ports.isFree(port)) {
+            if (!isFree(port)) {
                 conflicts.add("Port %d is taken: stop the process that listens on it, or choose another port with -D%s"
                         .formatted(port, flag));
             }
         });
         return conflicts;
+    }
+
+    private static boolean isFree(int port) {
+        try {
+            new ServerSocket(port, 0, InetAddress.getLoopbackAddress()).close();
+            return true;
+        } catch (IOException taken) {
+            return false;
+        }
     }
 
     private static Set<String> servicesOnMariaDb() {

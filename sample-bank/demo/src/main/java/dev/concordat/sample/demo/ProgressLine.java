@@ -1,6 +1,6 @@
 package dev.concordat.sample.demo;
 
-import dev.concordat.verification.stack.ReplyCount;
+import dev.concordat.sample.driver.ReplyCount;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;

@@ -1,4 +1,4 @@
-/** The demo, which starts the stack, runs a failure scenario on the terminal, and stops all processes when it exits. */
+/** The demo, which starts the sample, runs a failure scenario on the terminal, and stops all processes when it exits. */
 @NullMarked
 package dev.concordat.sample.demo;
 

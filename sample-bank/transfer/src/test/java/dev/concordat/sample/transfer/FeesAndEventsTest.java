@@ -8,10 +8,9 @@ import static org.mockito.Mockito.doAnswer;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.sample.ProblemException;
+import dev.concordat.sample.database.SamplePostgres;
 import dev.concordat.test.ConcordatTest;
 import dev.concordat.test.ConcordatTester;
-import dev.concordat.verification.support.Database;
-import dev.concordat.verification.support.PostgresServer;
 import java.time.Duration;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +31,7 @@ import org.springframework.test.context.bean.override.mockito.MockitoBean;
 @Tag("slow")
 class FeesAndEventsTest {
 
-    private static final Database DATABASE = PostgresServer.shared().createDatabase();
+    private static final String DATABASE_URL = SamplePostgres.shared().createDatabase("fees_and_events");
     private static final TransferRequest REQUEST = new TransferRequest("bank-a/1", "bank-b/1", "1.00");
 
     @MockitoBean
@@ -55,9 +54,7 @@ class FeesAndEventsTest {
 
     @DynamicPropertySource
     static void properties(DynamicPropertyRegistry registry) {
-        registry.add("spring.datasource.url", DATABASE::url);
-        registry.add("spring.datasource.username", DATABASE::user);
-        registry.add("spring.datasource.password", DATABASE::password);
+        registry.add("spring.datasource.url", () -> DATABASE_URL);
         String directory = "target/transfer-data/" + UUID.randomUUID();
         registry.add("transfer.data-dir", () -> directory);
     }

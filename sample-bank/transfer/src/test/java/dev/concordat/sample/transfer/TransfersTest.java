@@ -3,10 +3,9 @@ package dev.concordat.sample.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.concordat.sample.database.SamplePostgres;
 import dev.concordat.test.ConcordatTest;
 import dev.concordat.test.ConcordatTester;
-import dev.concordat.verification.support.Database;
-import dev.concordat.verification.support.PostgresServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,7 +26,7 @@ import org.springframework.test.context.DynamicPropertySource;
 @Tag("slow")
 class TransfersTest {
 
-    private static final Database DATABASE = PostgresServer.shared().createDatabase();
+    private static final String DATABASE_URL = SamplePostgres.shared().createDatabase("transfers");
     private static final TransferRequest REQUEST = new TransferRequest("bank-a/7", "bank-b/12", "10.00");
     private static HttpServer banks;
 
@@ -65,9 +64,7 @@ class TransfersTest {
 
     @DynamicPropertySource
     static void properties(DynamicPropertyRegistry registry) {
-        registry.add("spring.datasource.url", DATABASE::url);
-        registry.add("spring.datasource.username", DATABASE::user);
-        registry.add("spring.datasource.password", DATABASE::password);
+        registry.add("spring.datasource.url", () -> DATABASE_URL);
         for (String bank : List.of("bank-a", "bank-b")) {
             registry.add(
                     "transfer.banks." + bank,

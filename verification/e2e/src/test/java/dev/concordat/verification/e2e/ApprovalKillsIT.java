@@ -3,9 +3,9 @@ package dev.concordat.verification.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.concordat.sample.driver.EffectAudit;
 import dev.concordat.verification.e2e.TurnTraps.Fate;
 import dev.concordat.verification.stack.Cluster;
-import dev.concordat.verification.stack.EffectAudit;
 import dev.concordat.verification.stack.Stack;
 import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.stack.StackPorts;
@@ -171,7 +171,8 @@ class ApprovalKillsIT {
         assertThat(heldCents()).isZero();
         long transfers = stack.ledgers().recorded().size();
         eventually()
-                .untilAsserted(() -> assertThat(EffectAudit.of(stack)).isEqualTo(new EffectAudit(transfers, 0, 0, 0)));
+                .untilAsserted(() -> assertThat(EffectAudit.of(stack.transfer().url()))
+                        .isEqualTo(new EffectAudit(transfers, 0, 0, 0)));
     }
 
     /** Begins all sagas first, so that the holds are short. */

@@ -3,12 +3,12 @@ package dev.concordat.verification.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.verification.stack.EffectAudit;
-import dev.concordat.verification.stack.Load;
+import dev.concordat.sample.driver.EffectAudit;
+import dev.concordat.sample.driver.Load;
+import dev.concordat.sample.driver.TotalReads;
 import dev.concordat.verification.stack.Stack;
 import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.stack.StackPorts;
-import dev.concordat.verification.stack.TotalReads;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.NeedsLocalMySql;
 import java.io.UncheckedIOException;
@@ -109,7 +109,7 @@ class MixedDatabasesIT {
             assertThat(audit.path("conserved").asBoolean()).isTrue();
             assertThat(audit.path("prepared").asInt()).isZero();
             assertThat(audit.path("transfers").asInt()).isEqualTo(recorded.size());
-            assertThat(EffectAudit.of(stack)).isEqualTo(EffectAudit.expectedAfter(recorded.size()));
+            assertThat(EffectAudit.of(stack.transfer().url())).isEqualTo(EffectAudit.expectedAfter(recorded.size()));
         });
     }
 

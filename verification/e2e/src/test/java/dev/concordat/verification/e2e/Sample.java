@@ -3,7 +3,7 @@ package dev.concordat.verification.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.verification.stack.BankLedgers;
+import dev.concordat.sample.driver.BankLedgers;
 import dev.concordat.verification.stack.Cluster;
 import dev.concordat.verification.stack.Commands;
 import dev.concordat.verification.stack.Leftovers;

@@ -2,12 +2,12 @@ package dev.concordat.verification.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.verification.stack.EffectAudit;
-import dev.concordat.verification.stack.Findings;
-import dev.concordat.verification.stack.Load;
+import dev.concordat.sample.driver.EffectAudit;
+import dev.concordat.sample.driver.Findings;
+import dev.concordat.sample.driver.Load;
+import dev.concordat.sample.driver.TransferClient;
+import dev.concordat.sample.driver.TransferReply;
 import dev.concordat.verification.stack.Stack;
-import dev.concordat.verification.stack.TransferClient;
-import dev.concordat.verification.stack.TransferReply;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -103,7 +103,7 @@ final class BankWorkload implements Workload {
         assertThat(responses.violations(Effect.query(deployment, "transfer", STORED), List.of("transfer")))
                 .as("transfers")
                 .isEmpty();
-        assertThat(EffectAudit.of(stack))
+        assertThat(EffectAudit.of(stack.transfer().url()))
                 .isEqualTo(EffectAudit.expectedAfter(findings.recorded().size()));
         assertThat(wrongTotals).as("inconsistent reads").isEmpty();
     }

@@ -3,14 +3,14 @@ package dev.concordat.verification.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.concordat.sample.driver.Findings;
+import dev.concordat.sample.driver.Load;
+import dev.concordat.sample.driver.TransferClient;
+import dev.concordat.sample.driver.TransferReply;
 import dev.concordat.verification.stack.AuditCommand;
-import dev.concordat.verification.stack.Findings;
-import dev.concordat.verification.stack.Load;
 import dev.concordat.verification.stack.Stack;
 import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.stack.StackPorts;
-import dev.concordat.verification.stack.TransferClient;
-import dev.concordat.verification.stack.TransferReply;
 import dev.concordat.verification.support.Http;
 import dev.concordat.verification.support.JavaProcess;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package dev.concordat.verification.stack;
 
+import dev.concordat.sample.driver.BuiltJar;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.UnpackedJar;
 import java.io.IOException;
@@ -35,7 +36,7 @@ public final class AuditCommand {
     /** Creates the command for all coordinators and databases of a stack. */
     public static AuditCommand of(Stack stack) {
         return new AuditCommand(
-                stack.repository().resolve("coordinator/target/concordat-coordinator.jar"),
+                BuiltJar.COORDINATOR.in(stack.repository()),
                 stack.coordinators().stream().map(node -> node.url().toString()).collect(Collectors.joining(",")),
                 stack.databases().stream().map(AuditCommand::argument).toList(),
                 stack.bankDatabase(0).password());

@@ -1,26 +1,22 @@
 package dev.concordat.verification.stack;
 
+import dev.concordat.sample.driver.BuiltJar;
+import dev.concordat.sample.driver.ServiceArguments;
 import dev.concordat.verification.support.CoordinatorNode;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.UnpackedJar;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Builds the command lines of a stack's processes. */
 public final class Commands {
-
-    private static final String COORDINATOR = "coordinator/target/concordat-coordinator.jar";
-    private static final String BANK = "sample-bank/bank/target/concordat-sample-bank.jar";
-    private static final String TRANSFER = "sample-bank/transfer/target/concordat-sample-transfer.jar";
 
     /** For the arguments of a bank whose callers write the context header by hand. */
     public static final String ACCEPT_UNSIGNED = "--concordat.propagation.accept-unsigned=true";
@@ -56,9 +52,7 @@ public final class Commands {
 
     /** Returns the built jars that a stack needs. */
     static List<Path> jars(Path repository) {
-        return Stream.of(COORDINATOR, BANK, TRANSFER)
-                .map(jar -> requireBuilt(repository, jar))
-                .toList();
+        return Stream.of(BuiltJar.values()).map(jar -> jar.in(repository)).toList();
     }
 
     /** Returns the command for the coordinator with the given index. */
@@ -70,28 +64,27 @@ public final class Commands {
     public JavaProcess.Command coordinator(int index, String id, int raftPort) {
         CoordinatorNode node =
                 nodeAt(index, id, raftPort).withMembers(members()).withOwnUrl();
-        return command(id, node(index), COORDINATOR, node.url(), node.arguments());
+        return command(id, node(index), BuiltJar.COORDINATOR, node.url(), node.arguments());
     }
 
     /** Returns the command for the named bank. */
     public JavaProcess.Command bank(String name, int port, Database database) {
-        return service(name, BANK, port, database, List.of());
+        URI url = url(name, port);
+        return command(name, name, BuiltJar.BANK, url, services().bank(name, url, SampleDatabases.forDriver(database)));
     }
 
     /** Returns the command for the transfer service. */
     public JavaProcess.Command transfer(Database database) {
         StackPorts ports = plan.ports();
-        return service(
-                "transfer",
-                TRANSFER,
-                ports.transfer(),
-                database,
-                List.of(
-                        // The demo and the chaos runs go on while a bank is stopped.
-                        "--concordat.await-completion=1s",
-                        "--transfer.data-dir=" + data.resolve("transfer"),
-                        "--transfer.banks.bank-a=" + url("bank-a", ports.bankA()),
-                        "--transfer.banks.bank-b=" + url("bank-b", ports.bankB())));
+        URI url = url("transfer", ports.transfer());
+        List<String> arguments = services()
+                .transfer(
+                        url,
+                        SampleDatabases.forDriver(database),
+                        url("bank-a", ports.bankA()),
+                        url("bank-b", ports.bankB()),
+                        data.resolve("transfer"));
+        return command("transfer", "transfer", BuiltJar.TRANSFER, url, arguments);
     }
 
     /** Returns the node id of the coordinator with the given index. */
@@ -99,45 +92,19 @@ public final class Commands {
         return "n" + (index + 1);
     }
 
-    private JavaProcess.Command service(
-            String name, String jar, int port, Database database, List<String> extraArguments) {
-        List<String> arguments = new ArrayList<>(List.of(
-                "--server.port=" + port,
-                "--concordat.participant.name=" + name,
-                "--concordat.participant.url=" + url(name, port),
-                "--concordat.coordinator.urls=" + coordinatorUrls(),
-                "--concordat.propagation.secrets=" + SECRET,
-                "--spring.datasource.url=" + database.url(),
-                "--spring.datasource.username=" + database.user(),
-                "--spring.datasource.password=" + database.password()));
-        if (isMariaDb(database)) {
-            arguments.add("--spring.profiles.include=mariadb");
-        }
-        arguments.addAll(extraArguments);
-        return command(name, name, jar, url(name, port), arguments);
-    }
-
-    static boolean isMariaDb(Database database) {
-        return database.url().startsWith("jdbc:mariadb:");
-    }
-
-    private static Path requireBuilt(Path repository, String jar) {
-        Path file = repository.resolve(jar);
-        if (!Files.isRegularFile(file)) {
-            throw new IllegalStateException(jar + " is missing; build it first: mvn -Dmaven.test.skip package");
-        }
-        return file;
+    private ServiceArguments services() {
+        return new ServiceArguments(members().stream().map(CoordinatorNode::url).toList(), SECRET);
     }
 
     /** Applies the site and the arguments that the plan has for {@code slot}. */
-    private JavaProcess.Command command(String name, String slot, String jar, URI url, List<String> defaults) {
+    private JavaProcess.Command command(String name, String slot, BuiltJar jar, URI url, List<String> defaults) {
         List<String> arguments = new ArrayList<>(defaults);
         arguments.add("--server.address=" + plan.siteOf(slot).address());
         List<String> extra = plan.extraFor(slot);
         arguments.removeIf(
                 argument -> extra.stream().anyMatch(other -> key(other).equals(key(argument))));
         arguments.addAll(extra);
-        UnpackedJar unpacked = layout.apply(requireBuilt(plan.repository(), jar));
+        UnpackedJar unpacked = layout.apply(jar.in(plan.repository()));
         List<String> options = new ArrayList<>(UnpackedJar.SMALL_JVM_OPTIONS);
         options.addAll(unpacked.options());
         return new JavaProcess.Command(name, plan.siteOf(slot).prefix(), unpacked.jar(), options, arguments, url);
@@ -154,10 +121,6 @@ public final class Commands {
         String slot = node(index);
         URI url = url(slot, plan.ports().coordinators().get(index));
         return CoordinatorNode.at(id, url, plan.siteOf(slot).address() + ":" + raftPort, data.resolve(slot));
-    }
-
-    private String coordinatorUrls() {
-        return members().stream().map(member -> member.url().toString()).collect(Collectors.joining(","));
     }
 
     private URI url(String process, int port) {

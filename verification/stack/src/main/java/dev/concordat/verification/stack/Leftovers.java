@@ -1,5 +1,6 @@
 package dev.concordat.verification.stack;
 
+import dev.concordat.sample.driver.Queries;
 import dev.concordat.verification.support.Database;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,11 +42,11 @@ public record Leftovers(List<Database> servers, List<URI> instances) {
         for (Database server : servers) {
             boolean postgres = server.url().startsWith("jdbc:postgresql:");
             Queries.forEachRow(
-                    server,
+                    SampleDatabases.forDriver(server),
                     postgres ? "select gid as data from pg_prepared_xacts" : "xa recover",
                     row -> found.add("a branch is left prepared: " + row.getString("data")));
             Queries.forEachRow(
-                    server,
+                    SampleDatabases.forDriver(server),
                     postgres ? POSTGRES_SESSIONS : MYSQL_SESSIONS,
                     row -> found.add("a session is left in a transaction: " + row.getString("data")));
         }

@@ -1,5 +1,6 @@
 package dev.concordat.verification.stack;
 
+import dev.concordat.sample.driver.BankLedgers;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.LocalMySql;
@@ -156,7 +157,7 @@ public final class Stack implements AutoCloseable {
 
     /** Returns a reader for the services' databases. */
     public BankLedgers ledgers() {
-        return new BankLedgers(bankDatabases, transferDatabase);
+        return SampleDatabases.ledgers(bankDatabases, transferDatabase);
     }
 
     /** Returns the data directory of a coordinator. */

@@ -1,5 +1,7 @@
 package dev.concordat.verification.stack;
 
+import dev.concordat.sample.driver.TransferClient;
+import dev.concordat.sample.driver.TransferReply;
 import dev.concordat.verification.support.ClosedPort;
 import dev.concordat.verification.support.ColdStart;
 import dev.concordat.verification.support.FileMutex;
@@ -28,7 +30,7 @@ final class TrainingRun {
 
     private static final String CACHE = "practice.aot";
 
-    /** The system property of builds and the demo, which start too few processes for the training run to pay off. */
+    /** The system property of builds that start too few processes for the training run to pay off. */
     private static final String SKIP = "training.skip";
 
     /** The directory for the lock and for the logs, to which a failure message refers. */

@@ -1,7 +1,4 @@
-/**
- * Runs the sample as real processes, generates load on it and audits its databases. Both the demo and the end-to-end
- * tests use this package, which leaves output to them.
- */
+/** Runs the sample as real processes that tests can kill, restart and place on other hosts. */
 @NullMarked
 package dev.concordat.verification.stack;
 

@@ -2,6 +2,7 @@ package dev.concordat.verification.stack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.sample.driver.BankLedgers;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalPostgres;
 import java.sql.Connection;
@@ -41,7 +42,7 @@ class BankLedgersTest {
         bankB = bank();
         transfer = server.createDatabase();
         execute(transfer, "create table transfer (transaction_id text)");
-        bankLedgers = new BankLedgers(List.of(bankA, bankB), transfer);
+        bankLedgers = SampleDatabases.ledgers(List.of(bankA, bankB), transfer);
         book(bankA, "T1", -10);
         book(bankB, "T1", 10);
         execute(transfer, "insert into transfer values ('T1')");

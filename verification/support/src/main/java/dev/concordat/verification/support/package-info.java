@@ -1,5 +1,5 @@
 /**
- * Infrastructure for tests, benchmarks and the demo: PostgreSQL servers, child processes that exit with the JVM that
+ * Infrastructure for tests and benchmarks: PostgreSQL servers, child processes that exit with the JVM that
  * started them, certificates and profiling. It depends neither on the sample nor on Concordat's classes.
  *
  * <ul>

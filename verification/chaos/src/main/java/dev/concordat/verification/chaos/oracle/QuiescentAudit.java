@@ -1,8 +1,8 @@
 package dev.concordat.verification.chaos.oracle;
 
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.verification.stack.BankLedgers;
-import dev.concordat.verification.stack.Findings;
+import dev.concordat.sample.driver.BankLedgers;
+import dev.concordat.sample.driver.Findings;
 import dev.concordat.verification.stack.Leftovers;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.concordat.verification.chaos.oracle;
 
-import dev.concordat.verification.stack.Load;
-import dev.concordat.verification.stack.TransferClient;
-import dev.concordat.verification.stack.TransferReply;
+import dev.concordat.sample.driver.Load;
+import dev.concordat.sample.driver.TransferClient;
+import dev.concordat.sample.driver.TransferReply;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.time.Duration;

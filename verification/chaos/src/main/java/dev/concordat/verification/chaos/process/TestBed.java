@@ -1,13 +1,14 @@
 package dev.concordat.verification.chaos.process;
 
+import dev.concordat.sample.driver.BankLedgers;
 import dev.concordat.verification.chaos.host.FaultControl;
 import dev.concordat.verification.chaos.host.Firewall;
 import dev.concordat.verification.chaos.host.LoopDisk;
 import dev.concordat.verification.chaos.host.RunDirectory;
 import dev.concordat.verification.chaos.host.Tools;
-import dev.concordat.verification.stack.BankLedgers;
 import dev.concordat.verification.stack.Commands;
 import dev.concordat.verification.stack.Leftovers;
+import dev.concordat.verification.stack.SampleDatabases;
 import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.stack.host.CleanupGuard;
 import dev.concordat.verification.stack.host.Host;
@@ -87,7 +88,7 @@ public final class TestBed implements AutoCloseable {
         Database bankB =
                 new Database(local.name(), local.url().replace("127.0.0.1", bridge), local.user(), local.password());
         this.proxy = Nginx.start(bridge, sites.bankBInstances(), logs.resolve("nginx.log"));
-        this.ledgers = new BankLedgers(List.of(bankA, bankB), transfer);
+        this.ledgers = SampleDatabases.ledgers(List.of(bankA, bankB), transfer);
         StackPlan plan = sites.plan(repository, logs, proxy.url(), earlyPrepare);
         Commands commands = new Commands(plan, run.path());
         this.coordinators = new CoordinatorHosts(commands, network, logs, reaper);

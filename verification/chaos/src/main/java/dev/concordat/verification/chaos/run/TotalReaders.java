@@ -1,6 +1,6 @@
 package dev.concordat.verification.chaos.run;
 
-import dev.concordat.verification.stack.TotalReads;
+import dev.concordat.sample.driver.TotalReads;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;

@@ -2,10 +2,10 @@ package dev.concordat.verification.chaos.crash;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.concordat.sample.driver.BankLedgers;
 import dev.concordat.verification.chaos.oracle.CoordinatorClient;
 import dev.concordat.verification.chaos.oracle.History;
 import dev.concordat.verification.chaos.oracle.Sleep;
-import dev.concordat.verification.stack.BankLedgers;
 import dev.concordat.verification.stack.Cluster;
 import dev.concordat.verification.stack.Commands;
 import dev.concordat.verification.stack.Site;

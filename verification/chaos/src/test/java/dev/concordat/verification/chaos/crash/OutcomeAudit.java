@@ -1,7 +1,7 @@
 package dev.concordat.verification.chaos.crash;
 
+import dev.concordat.sample.driver.Findings;
 import dev.concordat.verification.chaos.crash.DirectTransaction.Entry;
-import dev.concordat.verification.stack.Findings;
 import dev.concordat.verification.stack.Stack;
 import dev.concordat.verification.support.Database;
 import java.util.ArrayList;

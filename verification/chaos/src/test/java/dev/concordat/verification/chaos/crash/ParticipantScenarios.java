@@ -4,11 +4,11 @@ import static dev.concordat.protocol.PrepareMode.ON_REQUEST;
 import static dev.concordat.protocol.PrepareMode.ON_RETURN;
 import static org.awaitility.Awaitility.await;
 
+import dev.concordat.sample.driver.TransferClient;
 import dev.concordat.verification.chaos.crash.DirectTransaction.Result;
 import dev.concordat.verification.chaos.crash.agent.CrashPointHelper.Action;
 import dev.concordat.verification.chaos.oracle.ObservedResult;
 import dev.concordat.verification.chaos.oracle.Sleep;
-import dev.concordat.verification.stack.TransferClient;
 import dev.concordat.verification.support.JavaProcess;
 import java.time.Duration;
 import java.util.List;

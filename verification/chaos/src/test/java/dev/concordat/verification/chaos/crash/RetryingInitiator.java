@@ -4,13 +4,13 @@ import static dev.concordat.protocol.PrepareMode.ON_REQUEST;
 
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.internal.ReceiptsHeader;
+import dev.concordat.sample.driver.TransferClient;
+import dev.concordat.sample.driver.TransferReply;
 import dev.concordat.verification.chaos.crash.DirectTransaction.Result;
 import dev.concordat.verification.chaos.oracle.CoordinatorClient;
 import dev.concordat.verification.chaos.oracle.ObservedResult;
 import dev.concordat.verification.chaos.oracle.Sleep;
 import dev.concordat.verification.stack.Stack;
-import dev.concordat.verification.stack.TransferClient;
-import dev.concordat.verification.stack.TransferReply;
 import dev.concordat.verification.support.Http;
 import dev.concordat.verification.support.JavaProcess;
 import java.security.SecureRandom;

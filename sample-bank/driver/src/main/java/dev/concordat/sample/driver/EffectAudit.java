@@ -1,8 +1,9 @@
-package dev.concordat.verification.stack;
+package dev.concordat.sample.driver;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -34,8 +35,8 @@ public record EffectAudit(long fees, long wrongFees, long events, long wrongEven
     }
 
     /** Requests the audit from the transfer service. */
-    public static EffectAudit of(Stack stack) {
-        try (InputStream body = stack.transfer().url().resolve("/audit").toURL().openStream()) {
+    public static EffectAudit of(URI transferService) {
+        try (InputStream body = transferService.resolve("/audit").toURL().openStream()) {
             JsonNode audit = new JsonMapper().readTree(body);
             JsonNode fees = audit.path("fees");
             JsonNode events = audit.path("events");

@@ -1,18 +1,18 @@
-package dev.concordat.verification.stack;
+package dev.concordat.sample.driver;
 
-import dev.concordat.verification.support.Database;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 
 /** Runs each query on a new connection. */
-final class Queries {
+public final class Queries {
 
     private Queries() {}
 
-    static void forEachRow(Database database, String sql, RowReader reader) {
-        try (Connection connection = database.connect();
+    public static void forEachRow(ServiceDatabase database, String sql, RowReader reader) {
+        try (Connection connection = DriverManager.getConnection(database.url(), database.user(), database.password());
                 Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(sql)) {
             while (rows.next()) {
@@ -24,7 +24,7 @@ final class Queries {
     }
 
     /** Processes one row. */
-    interface RowReader {
+    public interface RowReader {
         void read(ResultSet row) throws SQLException;
     }
 }

@@ -1,4 +1,4 @@
-package dev.concordat.verification.stack;
+package dev.concordat.sample.driver;
 
 import java.util.Queue;
 import java.util.Set;

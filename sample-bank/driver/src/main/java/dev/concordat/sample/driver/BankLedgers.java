@@ -1,6 +1,5 @@
-package dev.concordat.verification.stack;
+package dev.concordat.sample.driver;
 
-import dev.concordat.verification.support.Database;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,11 +11,11 @@ import java.util.stream.Stream;
 /** Reads the databases of all services directly, as the ground truth for checks. Thread-safe. */
 public final class BankLedgers {
 
-    private final List<Database> banks;
-    private final Database transfer;
+    private final List<ServiceDatabase> banks;
+    private final ServiceDatabase transfer;
 
     /** Takes the databases of the banks and of the transfer service, which may be on different servers. */
-    public BankLedgers(List<Database> banks, Database transfer) {
+    public BankLedgers(List<ServiceDatabase> banks, ServiceDatabase transfer) {
         this.banks = List.copyOf(banks);
         this.transfer = transfer;
     }
@@ -27,7 +26,7 @@ public final class BankLedgers {
         List<String> wrongBalances = new ArrayList<>();
         long total = 0;
         long initial = 0;
-        for (Database bank : banks) {
+        for (ServiceDatabase bank : banks) {
             Queries.forEachRow(
                     bank, "select transaction_id, amount_cents from ledger_entry", row -> legs.computeIfAbsent(
                                     row.getString(1), id -> new ArrayList<>())
@@ -42,9 +41,9 @@ public final class BankLedgers {
     /** Returns the names of the prepared transactions in all databases. */
     public List<String> prepared() {
         List<String> found = new ArrayList<>();
-        for (Database database :
+        for (ServiceDatabase database :
                 Stream.concat(banks.stream(), Stream.of(transfer)).toList()) {
-            if (Commands.isMariaDb(database)) {
+            if (database.isMariaDb()) {
                 // The list covers the whole server. An XID ends with its participant's name.
                 String participant = ":" + database.name().replace('_', '-');
                 Queries.forEachRow(database, "xa recover", row -> {
@@ -79,7 +78,7 @@ public final class BankLedgers {
 
     private Map<String, Long> balances(String column) {
         Map<String, Long> balances = new TreeMap<>();
-        for (Database bank : banks) {
+        for (ServiceDatabase bank : banks) {
             String name = bank.name().replace('_', '-') + "/";
             Queries.forEachRow(
                     bank,
@@ -115,7 +114,7 @@ public final class BankLedgers {
                 .toList();
     }
 
-    private static long number(Database database, String sql) {
+    private static long number(ServiceDatabase database, String sql) {
         List<Long> found = new ArrayList<>();
         Queries.forEachRow(database, sql, row -> found.add(row.getLong(1)));
         return found.getFirst();

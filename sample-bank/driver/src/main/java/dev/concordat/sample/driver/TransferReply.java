@@ -1,4 +1,4 @@
-package dev.concordat.verification.stack;
+package dev.concordat.sample.driver;
 
 /** The result of one attempt of a transfer, as seen by the client. */
 public sealed interface TransferReply {

@@ -1,21 +1,16 @@
-package dev.concordat.verification.stack;
+package dev.concordat.sample.driver;
 
-import dev.concordat.verification.support.Http;
-import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Reads the sample's total repeatedly, and counts how often it differs from the opening total. Thread-safe. */
 public final class TotalReads {
-    private static final JsonMapper JSON = new JsonMapper();
 
     private final URI total;
     private final LongAdder right = new LongAdder();
@@ -59,10 +54,9 @@ public final class TotalReads {
     }
 
     private void readWhile(BooleanSupplier running, Duration pause) {
-        Http http = new Http(Duration.ofSeconds(20));
-        try (HttpClient connections = http.client()) {
+        try (JsonClient client = new JsonClient(Duration.ofSeconds(20))) {
             while (running.getAsBoolean()) {
-                Optional<Boolean> conserved = read(http);
+                Optional<Boolean> conserved = read(client);
                 conserved.map(equal -> equal ? right : wrong).orElse(failed).increment();
                 Thread.sleep(conserved.isPresent() ? pause : pause.plusMillis(500));
             }
@@ -71,15 +65,10 @@ public final class TotalReads {
         }
     }
 
-    private Optional<Boolean> read(Http http) throws InterruptedException {
-        try {
-            HttpResponse<String> response = http.get(total);
-            return response.statusCode() == 200
-                    ? Optional.of(
-                            JSON.readTree(response.body()).required("conserved").asBoolean())
-                    : Optional.empty();
-        } catch (IOException unreachable) {
-            return Optional.empty();
-        }
+    private Optional<Boolean> read(JsonClient client) {
+        JsonClient.Response response = client.get(total, Map.of());
+        return response.status() == 200
+                ? Optional.of(response.body().required("conserved").asBoolean())
+                : Optional.empty();
     }
 }

@@ -1,9 +1,7 @@
-package dev.concordat.verification.stack;
+package dev.concordat.sample.driver;
 
-import dev.concordat.verification.support.Http;
-import java.io.IOException;
+import dev.concordat.sample.driver.JsonClient.Response;
 import java.net.URI;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -12,9 +10,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.MissingNode;
 
 /** Makes transfers as a plain REST caller: directly at the two banks, without the transfer service or a starter. Thread-safe. */
 public final class DirectTransfers {
@@ -22,18 +17,10 @@ public final class DirectTransfers {
     private static final Duration DECISION_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    private final Http http = new Http(Duration.ofSeconds(20), Duration.ofSeconds(2));
+    private final JsonClient client = new JsonClient(Duration.ofSeconds(20));
     private final List<URI> coordinators;
     private final List<URI> banks;
     private final Set<String> committed = ConcurrentHashMap.newKeySet();
-
-    /** The status is 0 if no response has arrived. */
-    private record Response(int status, JsonNode body) {
-
-        String text(String field) {
-            return body.path(field).asString("");
-        }
-    }
 
     public DirectTransfers(List<URI> coordinators, URI bankA, URI bankB) {
         this.coordinators = List.copyOf(coordinators);
@@ -54,9 +41,9 @@ public final class DirectTransfers {
         String transaction = begun.text("transaction");
         int amount = random.nextInt(1, 200) * (random.nextBoolean() ? 1 : -1);
         for (URI bank : banks) {
-            Response posted = post(
-                    http.withHeaders(Map.of("Concordat-Transaction", begun.text("context"))),
+            Response posted = client.post(
                     bank.resolve("/accounts/" + random.nextInt(1, Load.ACCOUNTS + 1) + "/entries"),
+                    Map.of("Concordat-Transaction", begun.text("context")),
                     "{\"amount\":\"" + amount + ".00\"}");
             if (posted.status() != 204) {
                 atCoordinators("/" + transaction + "/abort", "{}");
@@ -85,23 +72,11 @@ public final class DirectTransfers {
         long deadline = System.nanoTime() + DECISION_TIMEOUT.toNanos();
         for (int attempt = 0; ; attempt++) {
             URI node = coordinators.get(attempt % coordinators.size());
-            Response response = post(http, node.resolve("/v1/transactions" + path), body);
+            Response response = client.post(node.resolve("/v1/transactions" + path), Map.of(), body);
             if ((response.status() > 0 && response.status() < 500) || System.nanoTime() > deadline) {
                 return response;
             }
             LockSupport.parkNanos(PAUSE.toNanos());
-        }
-    }
-
-    private static Response post(Http client, URI url, String body) {
-        try {
-            HttpResponse<String> response = client.sendJson("POST", url, body);
-            return new Response(response.statusCode(), JsonMapper.shared().readTree(response.body()));
-        } catch (IOException e) {
-            return new Response(0, MissingNode.getInstance());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while waiting for a response", e);
         }
     }
 }

@@ -1,13 +1,11 @@
-package dev.concordat.verification.stack;
+package dev.concordat.sample.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
 class FindingsTest {
 
     private static final List<String> NONE = List.of();
