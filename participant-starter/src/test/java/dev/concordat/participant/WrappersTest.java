@@ -10,6 +10,7 @@ import dev.concordat.participant.internal.adapter.springweb.NonRedirectingReques
 import dev.concordat.participant.internal.adapter.springweb.RestClientBeanPostProcessor;
 import dev.concordat.participant.internal.adapter.webflux.NonRedirectingConnector;
 import dev.concordat.participant.internal.adapter.webflux.WatchedWebClient;
+import dev.concordat.participant.internal.detection.IndependentPackages;
 import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.connection.OutsideSnapshotGuard;
@@ -139,7 +140,7 @@ class WrappersTest {
     }
 
     private static DataSource excluded(DataSource pool) {
-        return new OutsideSnapshotGuard("excluded", mock(BranchEnlistment.class)).wrap(pool);
+        return new OutsideSnapshotGuard("excluded", IndependentPackages.DEFAULTS).wrap(pool);
     }
 
     static Stream<Named<ThrowingCallable>> uses() {

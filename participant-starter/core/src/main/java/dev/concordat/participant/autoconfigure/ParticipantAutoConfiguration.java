@@ -1,10 +1,13 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.detection.IndependentPackages;
 import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
 import dev.concordat.participant.internal.jdbc.connection.BranchSettings;
 import dev.concordat.participant.internal.jdbc.connection.IncrementerPostProcessor;
 import dev.concordat.participant.internal.jdbc.connection.OutsideWrites;
+import dev.concordat.participant.internal.jdbc.connection.SnapshotDecorator;
+import dev.concordat.participant.internal.jdbc.connection.SnapshotLookup;
 import dev.concordat.participant.internal.jdbc.conversation.HeldLimits;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.database.Databases;
@@ -60,7 +63,9 @@ class ParticipantAutoConfiguration {
             ObjectProvider<Databases> databases,
             ObjectProvider<DeferredCallbacks> callbacks,
             ObjectProvider<OutsideWrites> outsideWrites,
+            ObjectProvider<SnapshotLookup> snapshots,
             EnlistmentStatus enlistmentStatus) {
+        IndependentPackages independent = IndependentPackagesProperties.read(environment);
         SessionSettingsProperties session = SessionSettingsProperties.read(environment);
         return new EnlistingPostProcessor(
                 beans,
@@ -71,11 +76,18 @@ class ParticipantAutoConfiguration {
                                 databases::getObject,
                                 callbacks::getObject,
                                 outsideWrites::getObject,
-                                IndependentPackagesProperties.read(environment))
+                                independent)
+                        .decorateWith(new SnapshotDecorator(snapshots::getObject, independent))
                         .declareSettings(session.sessionSettings())
                         .ruleOutUndeclaredSettings(
                                 session.undeclaredSessionSettings() == SessionSettingsProperties.Mode.NONE),
                 enlistmentStatus);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    SnapshotLookup concordatSnapshotLookup(BranchSettings settings, Databases databases) {
+        return new SnapshotLookup(settings.owner().participant(), databases.dialects());
     }
 
     @Bean

@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.feature.snapshot.JdbcSnapshotSource;
 import dev.concordat.participant.internal.feature.snapshot.SnapshotOrders;
 import dev.concordat.participant.internal.feature.snapshot.SnapshotReader;
+import dev.concordat.participant.internal.jdbc.connection.SnapshotLookup;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
 import dev.concordat.participant.internal.spring.properties.SnapshotProperties;
@@ -40,13 +41,17 @@ class SnapshotConfiguration {
     @ConditionalOnMissingBean
     @ConditionalOnFlag("concordat.participant.snapshots")
     SnapshotOrders concordatSnapshotOrders(
-            Identity identity, Clusters clusters, ObjectProvider<DataSourceRegistry> dataSources) {
+            Identity identity,
+            Clusters clusters,
+            ObjectProvider<DataSourceRegistry> dataSources,
+            ObjectProvider<SnapshotLookup> lookup) {
         CutRequest.Pin self = new CutRequest.Pin(identity.participant().value(), identity.incarnation());
         DataSourceRegistry registry = dataSources.getIfAvailable();
         if (registry != null) {
             registry.refuseSharedPools();
         }
-        return new SnapshotOrders(self, clusters, registry == null ? null : new JdbcSnapshotSource(self, registry));
+        return new SnapshotOrders(
+                self, clusters, registry == null ? null : new JdbcSnapshotSource(self, registry, lookup.getObject()));
     }
 
     @Bean

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.SnapshotUnavailableException;
-import dev.concordat.participant.internal.jdbc.database.Databases;
+import dev.concordat.participant.internal.jdbc.connection.SnapshotLookup;
 import dev.concordat.participant.internal.jdbc.database.SnapshotSession;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.site.SingleNodeCluster;
@@ -66,7 +66,7 @@ class MariaDbClustersReadsIT extends ConsistentReadCases {
     void sessionThatLostItsTransactionFailsTheRead() {
         assertThatThrownBy(() -> read(() -> {
                     for (SnapshotSession session :
-                            a.bean(Databases.class).snapshots().values()) {
+                            a.bean(SnapshotLookup.class).sessions().values()) {
                         session.connection().rollback();
                     }
                     return front.call(a, "jdbc");

@@ -18,6 +18,7 @@ import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.InstalledPostgres;
 import dev.concordat.verification.support.LocalPostgres;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -111,6 +112,41 @@ class PostgresReadsIT extends ConsistentReadCases {
         });
 
         assertThat(seen).containsOnly(100L);
+    }
+
+    @Test
+    void statementReadsTheSnapshotOnlyDuringTheRead() throws Exception {
+        try (Connection connection = a.bean(DataSource.class).getConnection();
+                PreparedStatement earlier = connection.prepareStatement("select balance from wallet")) {
+            assertThat(balance(earlier)).isEqualTo(100);
+
+            PreparedStatement later = read(a, BOTH, () -> {
+                execute(databaseA, "update wallet set balance = 7");
+                assertThat(balance(earlier)).isEqualTo(100);
+                assertThat(balance(earlier.getConnection())).isEqualTo(100);
+                return connection.prepareStatement("select balance from wallet");
+            });
+
+            assertThat(List.of(balance(earlier), balance(later))).containsOnly(7L);
+        }
+    }
+
+    @Test
+    void localTransactionThatOutlivesItsReadIsRejected() throws Exception {
+        try (Connection connection = a.bean(DataSource.class).getConnection()) {
+            connection.setAutoCommit(false);
+            read(a, BOTH, () -> balance(connection));
+
+            assertThatThrownBy(() -> balance(connection)).hasMessageContaining("both inside and outside the snapshot");
+            assertThatThrownBy(connection::commit).hasMessageContaining("both inside and outside the snapshot");
+        }
+    }
+
+    private static long balance(PreparedStatement query) throws SQLException {
+        try (ResultSet row = query.executeQuery()) {
+            row.next();
+            return row.getLong(1);
+        }
     }
 
     @Test

@@ -16,7 +16,7 @@ public final class Callers {
                     || option.name().equals("DROP_METHOD_INFO"))
             .collect(Collectors.toSet()));
 
-    private static final int HIBERNATE_FRAMES = 25;
+    private static final int HIBERNATE_FRAMES = 29;
     private static final String HIBERNATE = "org.hibernate.resource.transaction.";
     private static final boolean HAS_HIBERNATE =
             ClassUtils.isPresent(HIBERNATE + "spi.IsolationDelegate", Callers.class.getClassLoader());
@@ -66,9 +66,9 @@ public final class Callers {
         return isAny(type -> type.getName().equals("org.springframework.cloud.stream.function.StreamBridge"));
     }
 
-    /** Whether one of the starter's JDBC wrappers is calling the {@code guard}, whose package they share. */
-    public static boolean isEnlistingWrapper(Class<?> guard) {
-        return isAny(type -> type != guard && type.getPackage().equals(guard.getPackage()));
+    /** Whether a class in the package of the starter's {@code connection} is calling, or the class {@code decorator}. */
+    public static boolean isEnlistingWrapper(Class<?> connection, Class<?> decorator) {
+        return isAny(type -> type == decorator || type.getPackage().equals(connection.getPackage()));
     }
 
     /** Whether the starter's own code is creating a statement through a connection of the class {@code wrapper}. */

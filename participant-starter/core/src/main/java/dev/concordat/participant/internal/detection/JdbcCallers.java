@@ -16,7 +16,7 @@ final class JdbcCallers {
 
     static final Class<?> CONNECTION = ClassUtils.resolveClassName("java.sql.Connection", null);
 
-    private static final int MAX_FRAMES = 64;
+    private static final int MAX_FRAMES = 68;
     private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
     private JdbcCallers() {}

@@ -97,6 +97,18 @@ public final class TransparentProxy {
                                 Modifier.isFinal(method.getModifiers()) && method.getDeclaringClass() != Object.class);
     }
 
+    /** Like {@link #canExtend}, for a bean that may be a proxy itself, or have only private constructors. */
+    public static boolean keepsClassOf(Object bean) {
+        Class<?> type = AopUtils.isAopProxy(bean) ? AopUtils.getTargetClass(bean) : implementationOf(bean);
+        return !Modifier.isFinal(bean.getClass().getModifiers())
+                && Stream.of(type.getDeclaredConstructors())
+                        .anyMatch(constructor -> !Modifier.isPrivate(constructor.getModifiers()))
+                && Stream.of(type.getMethods())
+                        .filter(method -> method.getDeclaringClass() != Object.class)
+                        .map(Method::getModifiers)
+                        .noneMatch(modifiers -> Modifier.isFinal(modifiers) && !Modifier.isStatic(modifiers));
+    }
+
     /** Returns a proxy of the target's class, which Spring takes for one of its own. */
     public static Object ofClass(Object target, MethodInterceptor advice, Consumer<Throwable> onUndeclared) {
         return advise(target, true, advice, onUndeclared, OBJENESIS::newInstance);

@@ -3,7 +3,6 @@ package dev.concordat.participant.internal.adapter.dynamicdatasource;
 import com.baomidou.dynamic.datasource.DynamicRoutingDataSource;
 import com.baomidou.dynamic.datasource.creator.DefaultDataSourceCreator;
 import com.baomidou.dynamic.datasource.event.DataSourceInitEvent;
-import dev.concordat.participant.internal.jdbc.connection.OutsideSnapshotGuard;
 import dev.concordat.participant.internal.jdbc.datasource.EnlistingPostProcessor;
 import dev.concordat.participant.internal.jdbc.datasource.RoutedSources;
 import dev.concordat.participant.internal.support.TransparentProxy;
@@ -73,7 +72,7 @@ public final class DynamicDataSourcePostProcessor implements BeanPostProcessor, 
         RouterSources enlisted = new RouterSources(name, router, sources);
         enlisted.enlistInitial();
         RouterInterceptor interceptor = new RouterInterceptor(name, enlisted);
-        return OutsideSnapshotGuard.keepsClassOf(router)
+        return TransparentProxy.keepsClassOf(router)
                 ? TransparentProxy.ofClass(router, interceptor, UndeclaredExceptions::record)
                 : TransparentProxy.ofInterfaces(router, interceptor, UndeclaredExceptions::record);
     }

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.feature.snapshot;
 
+import dev.concordat.participant.internal.jdbc.connection.SnapshotLookup;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.SnapshotSession;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
@@ -43,12 +44,14 @@ public final class JdbcSnapshotSource implements SnapshotSource {
 
     private final CutRequest.Pin self;
     private final DataSourceRegistry registry;
+    private final Map<String, SnapshotSession> sessions;
     private final Dialects dialects = new Dialects();
     private final Map<DatabaseEntry, PhaseTwoPool> pools = new HashMap<>();
     private final Map<DatabaseEntry, SnapshotSql> products = new ConcurrentHashMap<>();
     private boolean closed;
 
-    public JdbcSnapshotSource(CutRequest.Pin self, DataSourceRegistry registry) {
+    public JdbcSnapshotSource(CutRequest.Pin self, DataSourceRegistry registry, SnapshotLookup lookup) {
+        this.sessions = lookup.sessions();
         this.self = self;
         this.registry = registry;
     }
@@ -119,8 +122,7 @@ public final class JdbcSnapshotSource implements SnapshotSource {
 
     /** A replica gets no snapshot, so that a query there fails. The cut fails if the service has no other copy of the database. */
     private boolean isRedundantReplica(DatabaseEntry entry, DatabaseSnapshot snapshot) throws SQLException {
-        SnapshotSession session =
-                Objects.requireNonNull(registry.databases().snapshots().get(snapshot.handle()));
+        SnapshotSession session = Objects.requireNonNull(sessions.get(snapshot.handle()));
         Optional<String> replication =
                 dialects.of(session.connection()).snapshots().findReplication(session.connection());
         if (replication.isPresent()
@@ -150,12 +152,9 @@ public final class JdbcSnapshotSource implements SnapshotSource {
             }
             products.put(entry, sql);
             String handle = SnapshotSession.handlePrefix(metadata) + snapshot.handle();
-            registry.databases()
-                    .snapshots()
-                    .put(
-                            handle,
-                            new SnapshotSession(
-                                    connection, metadata, new ReentrantLock(true), new AtomicReference<>()));
+            sessions.put(
+                    handle,
+                    new SnapshotSession(connection, metadata, new ReentrantLock(true), new AtomicReference<>()));
             return describe(
                     metadata,
                     handle,
@@ -170,7 +169,7 @@ public final class JdbcSnapshotSource implements SnapshotSource {
     }
 
     private void release(DatabaseSnapshot snapshot) {
-        SnapshotSession session = registry.databases().snapshots().remove(snapshot.handle());
+        SnapshotSession session = sessions.remove(snapshot.handle());
         if (session != null) {
             session.close();
         }

@@ -9,7 +9,6 @@ import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.SessionVariables;
-import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
 import java.sql.Connection;
@@ -20,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
 
 /** The settings, databases and caches that all enlisting connections of a service share. Thread-safe. */
@@ -33,6 +33,7 @@ public final class BranchEnlistment {
     private final UndecidedWork undecidedWork;
     private final Dialects dialects = new Dialects();
     private final ReadConflicts readConflicts = new ReadConflicts(dialects);
+    private @Nullable DataSourceDecorator decorator;
     private boolean beginsHeld = true;
     private Set<String> declaredSettings = Set.of();
     private boolean hasNoUndeclaredSettings;
@@ -58,9 +59,20 @@ public final class BranchEnlistment {
         BranchEnlistment copy =
                 new BranchEnlistment(settings, databases, callbacks, outsideWrites, independentPackages);
         copy.beginsHeld = false;
+        copy.decorator = decorator;
         copy.declaredSettings = declaredSettings;
         copy.hasNoUndeclaredSettings = hasNoUndeclaredSettings;
         return copy;
+    }
+
+    /** Sets the decorator of all DataSources, and returns this. Must precede the first one. */
+    public BranchEnlistment decorateWith(DataSourceDecorator outermost) {
+        decorator = outermost;
+        return this;
+    }
+
+    public Optional<DataSourceDecorator> decorator() {
+        return Optional.ofNullable(decorator);
     }
 
     /** Declares the variables that identify a tenant, and returns this. Must precede the first connection. */
@@ -141,14 +153,6 @@ public final class BranchEnlistment {
         return databases.get().all().stream()
                 .map(database -> database.resource().branches().store())
                 .toList();
-    }
-
-    SnapshotSql snapshotSql(Connection connection) throws SQLException {
-        return dialects.of(connection).snapshots();
-    }
-
-    SnapshotLookup snapshotLookup() {
-        return new SnapshotLookup(settings.get().owner().participant(), databases.get());
     }
 
     OutsideWrites outsideWrites() {

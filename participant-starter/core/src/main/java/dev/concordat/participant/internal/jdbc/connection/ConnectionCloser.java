@@ -57,7 +57,7 @@ final class ConnectionCloser {
         mayBeRejected = true;
     }
 
-    /** Calls {@link #expectRejection} in a global transaction or a consistent read. */
+    /** Calls {@link #expectRejection} if the thread has a scope. */
     void onUse() {
         if (BranchScope.current().isPresent()) {
             expectRejection();

@@ -26,7 +26,6 @@ final class ConnectionTransaction {
     private final TargetConnection target;
     private final UnenlistedWork unenlisted;
     private final BranchOpener opener;
-    private final SnapshotTransaction snapshot;
     private ConnectionState state = ConnectionState.Unenlisted.INITIAL;
     private boolean commitFailed;
 
@@ -34,20 +33,11 @@ final class ConnectionTransaction {
     private @Nullable LocalBranch left;
 
     ConnectionTransaction(
-            BranchEnlistment enlistment,
-            SessionGuard guard,
-            TargetConnection target,
-            UnenlistedWork unenlisted,
-            IndependentTransactionDetector detector) {
+            BranchEnlistment enlistment, SessionGuard guard, TargetConnection target, UnenlistedWork unenlisted) {
         this.guard = guard;
         this.target = target;
         this.unenlisted = unenlisted;
         this.opener = new BranchOpener(enlistment, target);
-        this.snapshot = new SnapshotTransaction(enlistment, guard, detector);
-    }
-
-    SnapshotTransaction snapshot() {
-        return snapshot;
     }
 
     ConnectionState state() {
@@ -167,7 +157,6 @@ final class ConnectionTransaction {
             if (!on) {
                 unenlisted.beforeLocalTransaction();
             }
-            snapshot.beforeSetAutoCommit(on);
         } catch (SQLException | RuntimeException e) {
             target.closer().restoreOnClose();
             throw e;
@@ -183,7 +172,6 @@ final class ConnectionTransaction {
         LocalBranch current = branch();
         if (current == null) {
             state = ConnectionState.Unenlisted.INITIAL;
-            snapshot.beforeTransactionEnd(true);
             unenlisted.beforeCommit();
             connection().commit();
             return;
@@ -217,7 +205,6 @@ final class ConnectionTransaction {
             queriedIn.branches().local().recordRollback(LocalWorkResolver.current());
         }
         state = ConnectionState.Unenlisted.INITIAL;
-        snapshot.beforeTransactionEnd(false);
         if (!isClosedByFailedCommit()) {
             connection().rollback();
         }
@@ -229,7 +216,6 @@ final class ConnectionTransaction {
             if (branch() != null && !connection().isClosed()) {
                 closeBranch();
             }
-            snapshot.beforeTransactionEnd(false);
             guard.resetBeforeClose();
         } finally {
             onConnectionLost();

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class DelegatingConnection implements Connection {
 
     /** Returns the connection that currently receives the calls. */
-    abstract Connection delegate();
+    protected abstract Connection delegate();
 
     @Override
     public String nativeSQL(String sql) throws SQLException {

@@ -3,7 +3,6 @@ package dev.concordat.participant.internal.jdbc.connection;
 import dev.concordat.participant.internal.jdbc.connection.TargetConnection.Replacements;
 import dev.concordat.participant.internal.jdbc.conversation.HeldAdmission.Place;
 import dev.concordat.participant.internal.jdbc.conversation.HeldWork;
-import dev.concordat.participant.internal.jdbc.conversation.Inspection;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -40,6 +39,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
     private final StatementRouter router;
     private final StatementInterceptor interceptor;
     private final LimitedBorrow limitedBorrow;
+    private final ConnectionAccess access;
     private volatile Place reserved = Place.NONE;
     private Consumer<Map<String, String>> laterConnections = values -> {};
 
@@ -61,9 +61,10 @@ public final class EnlistingConnection extends InterceptingConnection implements
         UnenlistedWork unenlisted = new UnenlistedWork(guard, enlistment, target.closer()::expectRejection);
         this.limitedBorrow = new LimitedBorrow(target);
         this.detector = new IndependentTransactionDetector(enlistment);
-        this.transaction = new ConnectionTransaction(enlistment, guard, target, unenlisted, detector);
+        this.transaction = new ConnectionTransaction(enlistment, guard, target, unenlisted);
         this.router = new StatementRouter(enlistment, transaction, guard, target, unenlisted, detector);
         this.interceptor = new StatementInterceptor(transaction, guard, unenlisted, router, target);
+        this.access = new ConnectionAccess(guard, enlistment.dialects(), detector, router);
     }
 
     private boolean isEnlisted() {
@@ -71,8 +72,12 @@ public final class EnlistingConnection extends InterceptingConnection implements
     }
 
     @Override
-    Connection delegate() {
+    protected Connection delegate() {
         return target.current();
+    }
+
+    public ConnectionAccess access() {
+        return access;
     }
 
     StatementInterceptor interceptor() {
@@ -182,13 +187,11 @@ public final class EnlistingConnection extends InterceptingConnection implements
 
     @Override
     public void setReadOnly(boolean enabled) throws SQLException {
-        transaction.snapshot().endImplicit();
         target.modes().setReadOnly(enabled, target.use().isUnwrapped());
     }
 
     @Override
     public void setTransactionIsolation(int level) throws SQLException {
-        transaction.snapshot().endImplicit();
         target.modes().setTransactionIsolation(level);
     }
 
@@ -211,7 +214,6 @@ public final class EnlistingConnection extends InterceptingConnection implements
             return;
         }
         target.beforeSchemaChange();
-        transaction.snapshot().beforeSchemaChange();
         super.setSchema(schema);
         target.route().recordSchema(schema);
         target.variables().onSchemaSetter();
@@ -247,7 +249,6 @@ public final class EnlistingConnection extends InterceptingConnection implements
 
     @Override
     public void rollback(Savepoint savepoint) throws SQLException {
-        transaction.snapshot().markLocksReleased();
         runSavepointOperation(() -> {
             if (transaction.branch() instanceof HeldWork work) {
                 work.onRollback();
@@ -289,27 +290,27 @@ public final class EnlistingConnection extends InterceptingConnection implements
 
     @Override
     public @Nullable String getCatalog() throws SQLException {
-        return inspect(Connection::getCatalog);
+        return target.inspect(Connection::getCatalog);
     }
 
     @Override
     public @Nullable String getSchema() throws SQLException {
-        return inspect(Connection::getSchema);
+        return target.inspect(Connection::getSchema);
     }
 
     @Override
     public Blob createBlob() throws SQLException {
-        return inspect(Connection::createBlob);
+        return target.inspect(Connection::createBlob);
     }
 
     @Override
     public Clob createClob() throws SQLException {
-        return inspect(Connection::createClob);
+        return target.inspect(Connection::createClob);
     }
 
     @Override
     public Array createArrayOf(String typeName, Object[] elements) throws SQLException {
-        return inspect(on -> on.createArrayOf(typeName, elements));
+        return target.inspect(on -> on.createArrayOf(typeName, elements));
     }
 
     @Override
@@ -321,7 +322,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
                         return this;
                     }
                     if (method.getReturnType() != ResultSet.class) {
-                        return this.<@Nullable Object, Throwable>inspect(on ->
+                        return target.<@Nullable Object, Throwable>inspect(on ->
                                 JdbcCalls.call(metadata == null ? on.getMetaData() : metadata, method, arguments));
                     }
                     router.beforeImplicitBegin();
@@ -329,20 +330,11 @@ public final class EnlistingConnection extends InterceptingConnection implements
                 });
     }
 
-    private <T extends @Nullable Object, E extends Throwable> T inspect(Inspection<T, E> inspection)
-            throws E, SQLException {
-        return transaction.snapshot().<T, E>inspect(unused -> target.inspect(inspection));
-    }
-
     @Override
-    <S extends Statement> S create(Class<S> type, @Nullable String sql, StatementFactory<S> factory)
+    protected <S extends Statement> S create(Class<S> type, @Nullable String sql, StatementFactory<S> factory)
             throws SQLException {
         target.closer().onUse();
-        SnapshotStatements snapshot = transaction.snapshot().sessionStatements();
-        if (snapshot != null) {
-            return snapshot.wrap(type, this, factory.create(snapshot.session().connection()), sql);
-        }
-        try (StatementRouter.Access access = router.beginCreation(sql)) {
+        try (StatementRouter.Access creation = router.beginCreation(sql)) {
             if (type == CallableStatement.class) {
                 // A driver may query the catalog for the parameters of a procedure.
                 router.beforeImplicitBegin();

@@ -10,7 +10,6 @@ import dev.concordat.participant.internal.transaction.context.CapturedContext;
 import dev.concordat.participant.internal.transaction.context.ConnectionFailures;
 import dev.concordat.participant.internal.transaction.context.OnePhaseCommit;
 import dev.concordat.participant.internal.transaction.context.ThreadBinding;
-import dev.concordat.participant.internal.transaction.guard.SnapshotGuard;
 import java.io.Closeable;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -73,6 +72,14 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
     }
 
     private Connection borrow(ConnectionSupplier pool, @Nullable PoolProfiles poolProfiles, @Nullable DirectPool direct)
+            throws SQLException {
+        Optional<DataSourceDecorator> decorator = enlistment.decorator();
+        return decorator.isPresent()
+                ? decorator.get().borrow(() -> enlist(pool, poolProfiles, direct))
+                : enlist(pool, poolProfiles, direct);
+    }
+
+    private Connection enlist(ConnectionSupplier pool, @Nullable PoolProfiles poolProfiles, @Nullable DirectPool direct)
             throws SQLException {
         // First, because the pool may be exhausted or a write refused: work that fails this way is missing from the
         // global transaction.
@@ -182,7 +189,7 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
     }
 
     /**
-     * Ends a transaction that the pool's test query or an earlier borrower has left open, because a branch, a snapshot or
+     * Ends a transaction that the pool's test query or an earlier borrower has left open, because a branch or
      * work that may not write must begin its own.
      * A commit keeps the effect of initialization SQL. Another DataSource may have opened one on purpose.
      */
@@ -224,10 +231,6 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
             return withoutOpenTransaction(orFromPool(SessionLocks.borrowFromScope(direct), pool), direct);
         } catch (SQLException e) {
             ConnectionFailures.record(e);
-            Optional<BranchScope> read = SnapshotGuard.currentRead();
-            if (read.isPresent()) {
-                throw enlistment.snapshotLookup().lost(read.get(), e);
-            }
             throw e;
         }
     }

@@ -33,7 +33,7 @@ public final class FilterBypass extends InterceptingConnection implements Connec
     }
 
     @Override
-    Connection delegate() {
+    protected Connection delegate() {
         return filtered;
     }
 
@@ -43,7 +43,7 @@ public final class FilterBypass extends InterceptingConnection implements Connec
     }
 
     @Override
-    <S extends Statement> S create(Class<S> type, @Nullable String sql, StatementFactory<S> factory)
+    protected <S extends Statement> S create(Class<S> type, @Nullable String sql, StatementFactory<S> factory)
             throws SQLException {
         return factory.create(statementConnection());
     }

@@ -8,16 +8,16 @@ import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
 /** A connection whose statements report their executions. It overrides every method that creates a statement. */
-abstract class InterceptingConnection extends DelegatingConnection {
+public abstract class InterceptingConnection extends DelegatingConnection {
 
     /** Creates a statement on a connection. */
     @FunctionalInterface
-    interface StatementFactory<S extends Statement> {
+    public interface StatementFactory<S extends Statement> {
         S create(Connection connection) throws SQLException;
     }
 
     /** Creates and wraps a statement; {@code sql} is the text of a prepared statement, and otherwise null. */
-    abstract <S extends Statement> S create(Class<S> type, @Nullable String sql, StatementFactory<S> factory)
+    protected abstract <S extends Statement> S create(Class<S> type, @Nullable String sql, StatementFactory<S> factory)
             throws SQLException;
 
     @Override

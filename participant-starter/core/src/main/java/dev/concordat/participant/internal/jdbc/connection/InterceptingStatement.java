@@ -135,9 +135,7 @@ final class InterceptingStatement implements InvocationHandler {
             }
             Object result;
             try (var guard = interceptor.beginStatementGuard()) {
-                result = guard != null || interceptor.hasImplicitSnapshot()
-                        ? fetchAll(method, arguments)
-                        : forward(method, arguments);
+                result = guard != null ? fetchAll(method, arguments) : forward(method, arguments);
             } catch (SQLException e) {
                 if (!writes && isMovable() && interceptor.mayRepeatAsWrite(e)) {
                     return execute(method, arguments, true);
@@ -168,17 +166,13 @@ final class InterceptingStatement implements InvocationHandler {
         return sql == null || parameters == null ? sql : interceptor.rules().withParameters(sql, parameters);
     }
 
-    /** Ignores the fetch size, as auto-commit mode does, because the starter's transaction around the statement ends with it. */
+    /** The starter's transaction around the statement ends with it, so no rows may be left to fetch. */
     private @Nullable Object fetchAll(Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
-        int fetchSize = delegate.getFetchSize();
-        delegate.setFetchSize(0);
-        try {
-            return forward(method, arguments);
-        } finally {
-            if (!delegate.isClosed()) {
-                delegate.setFetchSize(fetchSize);
-            }
+        Object result = JdbcCalls.fetchAll(delegate, delegate, method, arguments);
+        if (recipe != null) {
+            recipe.record(method, arguments);
         }
+        return result;
     }
 
     /** Whether a column refers to a cursor, which lasts only as long as its transaction. */
@@ -244,10 +238,7 @@ final class InterceptingStatement implements InvocationHandler {
                 InterceptingStatement.class.getClassLoader(),
                 new Class<?>[] {ResultSet.class},
                 (proxy, method, arguments) -> {
-                    boolean writes = method.getName().endsWith("Row")
-                            && !method.getName().startsWith("get")
-                            && !method.getName().startsWith("moveTo");
-                    if (!writes) {
+                    if (!JdbcCalls.sendsRow(method)) {
                         return JdbcCalls.call(rows, method, arguments);
                     }
                     interceptor.beforeRowUpdate(createdOn);

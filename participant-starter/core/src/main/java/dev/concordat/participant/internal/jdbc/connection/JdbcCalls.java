@@ -5,14 +5,15 @@ import dev.concordat.participant.internal.transaction.context.ConnectionFailures
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
+import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
 /** Forwards the calls that the proxies of JDBC objects receive. */
-final class JdbcCalls {
+public final class JdbcCalls {
 
     private JdbcCalls() {}
 
-    static @Nullable Object call(Object target, Method method, @Nullable Object @Nullable [] arguments)
+    public static @Nullable Object call(Object target, Method method, @Nullable Object @Nullable [] arguments)
             throws Throwable {
         try {
             return method.invoke(target, arguments);
@@ -21,7 +22,28 @@ final class JdbcCalls {
         }
     }
 
-    static @Nullable Object firstArgument(@Nullable Object @Nullable [] arguments) {
+    /** Like {@link #call}, but ignores the statement's fetch size, as auto-commit mode does. */
+    public static @Nullable Object fetchAll(
+            Statement statement, Object target, Method method, @Nullable Object @Nullable [] arguments)
+            throws Throwable {
+        int fetchSize = statement.getFetchSize();
+        statement.setFetchSize(0);
+        try {
+            return call(target, method, arguments);
+        } finally {
+            if (!statement.isClosed()) {
+                statement.setFetchSize(fetchSize);
+            }
+        }
+    }
+
+    /** Whether this method of an updatable result set sends a statement. */
+    public static boolean sendsRow(Method method) {
+        String name = method.getName();
+        return name.endsWith("Row") && !name.startsWith("get") && !name.startsWith("moveTo");
+    }
+
+    public static @Nullable Object firstArgument(@Nullable Object @Nullable [] arguments) {
         return arguments == null || arguments.length == 0 ? null : arguments[0];
     }
 

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.detection.Callers;
+import dev.concordat.participant.internal.detection.IndependentPackages;
 import dev.concordat.participant.internal.jdbc.dialect.PoolMember;
 import dev.concordat.participant.internal.support.LibraryMember;
 import dev.concordat.participant.internal.support.OptOut;
@@ -8,13 +9,10 @@ import dev.concordat.participant.internal.support.TransparentProxy;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.UndeclaredExceptions;
 import dev.concordat.participant.internal.transaction.guard.SnapshotGuard;
-import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.sql.CallableStatement;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.Statement;
-import java.util.Arrays;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -22,7 +20,6 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.aop.support.AopUtils;
 
 /**
  * Fails a consistent read that gets rows from a DataSource that does not participate. Its writes, and all its work outside
@@ -31,37 +28,23 @@ import org.springframework.aop.support.AopUtils;
 public final class OutsideSnapshotGuard {
 
     private final String description;
-    private final BranchEnlistment enlistment;
+    private final IndependentPackages independentPackages;
 
     /** {@code description} names the DataSource and says why it does not participate. */
-    public OutsideSnapshotGuard(String description, BranchEnlistment enlistment) {
+    public OutsideSnapshotGuard(String description, IndependentPackages independentPackages) {
         this.description = description;
-        this.enlistment = enlistment;
-    }
-
-    /** Whether the result of {@link #wrap} is of the DataSource's class. A final method would run on the proxy's empty fields. */
-    public static boolean keepsClassOf(DataSource dataSource) {
-        Class<?> type = AopUtils.isAopProxy(dataSource)
-                ? AopUtils.getTargetClass(dataSource)
-                : TransparentProxy.implementationOf(dataSource);
-        return !Modifier.isFinal(dataSource.getClass().getModifiers())
-                && Arrays.stream(type.getDeclaredConstructors())
-                        .anyMatch(constructor -> !Modifier.isPrivate(constructor.getModifiers()))
-                && Arrays.stream(type.getMethods())
-                        .filter(method -> method.getDeclaringClass() != Object.class)
-                        .map(Method::getModifiers)
-                        .noneMatch(modifiers -> Modifier.isFinal(modifiers) && !Modifier.isStatic(modifiers));
+        this.independentPackages = independentPackages;
     }
 
     /** Returns a guarded proxy of the DataSource. */
     public DataSource wrap(DataSource dataSource) {
         LibraryMember hikariPool = PoolMember.HIKARI_POOL;
-        boolean sharesPool = hikariPool.belongsTo(dataSource) && keepsClassOf(dataSource);
+        boolean sharesPool = hikariPool.belongsTo(dataSource) && TransparentProxy.keepsClassOf(dataSource);
         MethodInterceptor guard = call -> {
             // The target of a participating DataSource may be excluded. It then reads the snapshot through that one.
             boolean guarded = call.getMethod().getName().equals("getConnection")
                     && SnapshotGuard.currentRead().isPresent()
-                    && !Callers.isEnlistingWrapper(OutsideSnapshotGuard.class);
+                    && !Callers.isEnlistingWrapper(EnlistingConnection.class, SnapshotTransaction.class);
             Object result = call.proceed();
             if (sharesPool && call instanceof ProxyMethodInvocation invocation) {
                 // Spring Boot's pool metrics read this field of the bean, which HikariCP sets on first use.
@@ -70,7 +53,7 @@ public final class OutsideSnapshotGuard {
             return guarded && result instanceof Connection connection ? wrap(connection) : result;
         };
         return (DataSource)
-                (keepsClassOf(dataSource)
+                (TransparentProxy.keepsClassOf(dataSource)
                         ? TransparentProxy.ofClass(dataSource, guard, UndeclaredExceptions::record)
                         : TransparentProxy.ofInterfaces(dataSource, guard, UndeclaredExceptions::record));
     }
@@ -93,9 +76,7 @@ public final class OutsideSnapshotGuard {
                 ? result instanceof ResultSet || Boolean.TRUE.equals(result) || isCall
                 : method.equals("getMoreResults") && Boolean.TRUE.equals(result);
         Optional<BranchScope> read = returnsData ? SnapshotGuard.currentRead() : Optional.empty();
-        if (read.isPresent()
-                && !EnlistingDataSource.enlists(connection)
-                && !enlistment.independentPackages().isCaller()) {
+        if (read.isPresent() && !EnlistingDataSource.enlists(connection) && !independentPackages.isCaller()) {
             throw SnapshotGuard.reject(
                     read.get(),
                     description

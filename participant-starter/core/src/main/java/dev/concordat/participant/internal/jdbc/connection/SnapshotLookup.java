@@ -1,9 +1,9 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.BranchRefusedException;
-import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.SnapshotSession;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.guard.SnapshotGuard;
@@ -12,16 +12,24 @@ import dev.concordat.protocol.SnapshotHeader;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** Finds the snapshot of the database that a connection has reached, or fails the read with the reason why it has none. */
-final class SnapshotLookup {
+/** Finds the snapshot of the database that a connection has reached, or fails the read with the reason why it has none. Thread-safe. */
+public final class SnapshotLookup {
 
     private final ParticipantName participant;
-    private final Databases databases;
+    private final Dialects dialects;
+    private final Map<String, SnapshotSession> sessions = new ConcurrentHashMap<>();
 
-    SnapshotLookup(ParticipantName participant, Databases databases) {
+    public SnapshotLookup(ParticipantName participant, Dialects dialects) {
         this.participant = participant;
-        this.databases = databases;
+        this.dialects = dialects;
+    }
+
+    /** Returns the live map of the snapshots that this instance holds open, by handle. */
+    public Map<String, SnapshotSession> sessions() {
+        return sessions;
     }
 
     /** Returns the dialect's handle of the snapshot. */
@@ -33,7 +41,7 @@ final class SnapshotLookup {
                     "participant '" + participant + "' is not in the snapshot. It must be named in the"
                             + " method's snapshot attribute, and consent with concordat.participant.snapshots=true");
         }
-        ConnectionMetadata metadata = databases.dialects().metadata(connection);
+        ConnectionMetadata metadata = dialects.metadata(connection);
         String prefix = SnapshotSession.handlePrefix(metadata);
         for (SnapshotHeader.Handle handle : own) {
             if (handle.value().startsWith(prefix)) {
@@ -53,9 +61,8 @@ final class SnapshotLookup {
 
     /** Returns the session that executes statements in place of the connection. */
     SnapshotSession session(BranchScope scope, Connection connection) throws SQLException {
-        ConnectionMetadata metadata = databases.dialects().metadata(connection);
-        SnapshotSession session =
-                databases.snapshots().get(SnapshotSession.handlePrefix(metadata) + handle(scope, connection));
+        ConnectionMetadata metadata = dialects.metadata(connection);
+        SnapshotSession session = sessions.get(SnapshotSession.handlePrefix(metadata) + handle(scope, connection));
         if (session == null) {
             throw SnapshotGuard.unavailable(
                     scope,

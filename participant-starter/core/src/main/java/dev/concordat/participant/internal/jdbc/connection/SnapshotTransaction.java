@@ -1,6 +1,8 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.detection.IndependentPackages;
+import dev.concordat.participant.internal.jdbc.connection.ConnectionAccess.Bypass;
 import dev.concordat.participant.internal.jdbc.conversation.Inspection;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
@@ -11,6 +13,7 @@ import dev.concordat.participant.internal.transaction.guard.Guards;
 import dev.concordat.participant.internal.transaction.guard.SnapshotGuard;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotTransaction {
 
-    private final BranchEnlistment enlistment;
-    private final SessionGuard guard;
-    private final IndependentTransactionDetector detector;
+    private final ConnectionAccess access;
+    private final Supplier<SnapshotLookup> lookups;
+    private final IndependentPackages independentPackages;
     /** The read whose snapshot the open transaction has imported. */
     private @Nullable BranchScope importedFor;
     /** Whether this class began the open transaction, on a connection in auto-commit mode. */
@@ -35,10 +38,11 @@ final class SnapshotTransaction {
     /** Whether the open transaction has set its schema although the import failed. */
     private boolean schemaSetWithoutImport;
 
-    SnapshotTransaction(BranchEnlistment enlistment, SessionGuard guard, IndependentTransactionDetector detector) {
-        this.enlistment = enlistment;
-        this.guard = guard;
-        this.detector = detector;
+    SnapshotTransaction(
+            ConnectionAccess access, Supplier<SnapshotLookup> lookups, IndependentPackages independentPackages) {
+        this.access = access;
+        this.lookups = lookups;
+        this.independentPackages = independentPackages;
     }
 
     /** Libraries such as Spring Session keep their own transactions, but the application's REQUIRES_NEW reads the snapshot. */
@@ -46,8 +50,8 @@ final class SnapshotTransaction {
         BranchScope scope = SnapshotGuard.currentRead().orElse(null);
         boolean independent = scope != null
                 && importedFor == null
-                && (guard.connection().getAutoCommit() || detector.isIndependent())
-                && enlistment.independentPackages().isCaller();
+                && (access.physical().getAutoCommit() || access.isIndependent())
+                && independentPackages.isCaller();
         return independent ? null : scope;
     }
 
@@ -61,28 +65,20 @@ final class SnapshotTransaction {
         SnapshotGuard.requireOpen(scope);
         scope.markRead();
         try {
-            if (!(enlistment.snapshotSql(guard.connection()) instanceof SnapshotSql.SessionBound sql)) {
+            if (!(access.dialect().snapshots() instanceof SnapshotSql.SessionBound sql)) {
                 return null;
             }
-            SnapshotLookup lookup = enlistment.snapshotLookup();
+            SnapshotLookup lookup = lookups.get();
             return new SnapshotStatements(
-                    scope, guard.connection(), lookup.session(scope, guard.connection()), sql, lookup);
+                    scope, access.physical(), lookup.session(scope, access.physical()), sql, lookup);
         } catch (SQLException e) {
-            throw enlistment.snapshotLookup().lost(scope, e);
+            throw lookups.get().lost(scope, e);
         }
-    }
-
-    boolean isImplicit() {
-        return implicit;
-    }
-
-    boolean isReading() throws SQLException {
-        return currentRead() != null;
     }
 
     /** Ends an import that does not belong to the thread's current read. */
     void leaveEarlierRead() throws SQLException {
-        if (importedFor != null && guard.driver().state() == DriverView.State.IDLE) {
+        if (importedFor != null && access.state() == DriverView.State.IDLE) {
             onTransactionEnd();
         }
         if (importedFor != null && importedFor != currentRead()) {
@@ -95,19 +91,31 @@ final class SnapshotTransaction {
         }
     }
 
-    private void beforeOperation() throws SQLException {
+    /** Begins an execution. Returns {@link Bypass#NONE} if it belongs to no read. */
+    Bypass beginOperation() throws SQLException {
+        leaveEarlierRead();
+        BranchScope scope = currentRead();
+        return scope == null ? Bypass.NONE : access.bypassPlan(sql -> requireImport(scope, sql));
+    }
+
+    /** Statements may then bypass the wrapper, so the snapshot must stay imported between statements. */
+    Bypass beginUnwrap() throws SQLException {
+        unwrapped = true;
+        return beginOperation();
+    }
+
+    private void importIfReading() throws SQLException {
         leaveEarlierRead();
         BranchScope scope = currentRead();
         if (scope != null) {
-            beforeOperation(scope, null);
+            requireImport(scope, null);
         }
     }
 
-    /** Imports the snapshot if necessary. */
-    void beforeOperation(BranchScope scope, @Nullable String text) throws SQLException {
+    private void requireImport(BranchScope scope, @Nullable String text) throws SQLException {
         SnapshotGuard.requireOpen(scope);
         scope.markRead();
-        if (!(enlistment.snapshotSql(guard.connection()) instanceof SnapshotSql.Importable sql)) {
+        if (!(access.dialect().snapshots() instanceof SnapshotSql.Importable sql)) {
             throw SnapshotGuard.reject(
                     scope,
                     "on MySQL and MariaDB, an unwrapped connection or a statement that was created"
@@ -121,26 +129,34 @@ final class SnapshotTransaction {
         }
     }
 
-    /** Like {@link #beforeOperation}, for a savepoint or a catalog query, after which an import would fail. */
-    boolean beforeImplicitBegin() throws SQLException {
+    /** Begins a query of the driver, after which an import would fail. */
+    Bypass beginCatalogQuery() throws SQLException {
         if (currentRead() == null) {
-            return false;
+            return Bypass.NONE;
         }
         if (importsPerLocalTransaction()) {
-            beforeOperation();
+            importIfReading();
         }
-        return true;
+        return access.bypassPlan(sql -> {});
+    }
+
+    Bypass beginSavepoint() throws SQLException {
+        if (sessionStatements() == null) {
+            leaveEarlierRead();
+        }
+        return beginCatalogQuery();
     }
 
     /**
      * Reads a property of the connection, such as its schema. The driver may query it, and a transaction cannot import a snapshot
      * after a query. An import beforehand would always begin the transaction, whose settings could then no longer change.
      */
-    <T extends @Nullable Object, E extends Throwable> T inspect(Inspection<T, E> inspection) throws E, SQLException {
+    <T extends @Nullable Object, E extends Throwable> T inspect(Connection connection, Inspection<T, E> inspection)
+            throws E, SQLException {
         boolean pending = isImportPending();
-        T result = inspection.apply(guard.connection());
-        if (pending && guard.driver().state() != DriverView.State.IDLE) {
-            guard.connection().rollback();
+        T result = inspection.apply(connection);
+        if (pending && access.state() != DriverView.State.IDLE) {
+            access.physical().rollback();
         }
         return result;
     }
@@ -149,51 +165,52 @@ final class SnapshotTransaction {
     void beforeSchemaChange() throws SQLException {
         if (isImportPending()) {
             try {
-                beforeOperation();
+                importIfReading();
             } catch (BranchRefusedException recorded) {
                 // The read has failed. Code that selects a tenant rarely closes its connection if setSchema throws.
-                guard.connection().rollback();
+                access.physical().rollback();
                 schemaSetWithoutImport = true;
             }
         }
     }
 
-    /** Like {@link #beforeImplicitBegin}, but lets a failed read commit a transaction that has only set its schema. */
-    boolean beforeCommit() throws SQLException {
-        return (schemaSetWithoutImport && !unwrapped) ? isReading() : beforeImplicitBegin();
+    /** Like {@link #beginCatalogQuery}, but lets a failed read commit a transaction that has only set its schema. */
+    Bypass beginCommit() throws SQLException {
+        if (!access.hasUnenlistedTransaction()) {
+            return Bypass.NONE;
+        }
+        if (currentRead() == null) {
+            leaveEarlierRead();
+            return Bypass.NONE;
+        }
+        return schemaSetWithoutImport && !unwrapped ? access.bypassPlan(sql -> {}) : beginCatalogQuery();
     }
 
     /** Whether nothing has been sent in a local transaction that must import the snapshot. */
     private boolean isImportPending() throws SQLException {
         return importedFor == null
                 && BranchScope.current().flatMap(BranchScope::snapshot).isPresent()
-                && !guard.connection().isClosed()
+                && !access.physical().isClosed()
                 && importsPerLocalTransaction()
-                && guard.driver().state() == DriverView.State.IDLE
-                && isReading();
+                && access.state() == DriverView.State.IDLE
+                && currentRead() != null;
     }
 
     private boolean importsPerLocalTransaction() throws SQLException {
-        return !guard.connection().getAutoCommit()
-                && enlistment.snapshotSql(guard.connection()) instanceof SnapshotSql.Importable;
+        return !access.physical().getAutoCommit() && access.dialect().snapshots() instanceof SnapshotSql.Importable;
     }
 
     private void importSnapshot(BranchScope scope, SnapshotSql.Importable sql) {
-        SnapshotLookup lookup = enlistment.snapshotLookup();
+        SnapshotLookup lookup = lookups.get();
         try {
-            String handle = lookup.handle(scope, guard.connection());
-            implicit = guard.connection().getAutoCommit();
-            sql.importSnapshot(guard.connection(), handle);
+            String handle = lookup.handle(scope, access.physical());
+            implicit = access.physical().getAutoCommit();
+            sql.importSnapshot(access.physical(), handle);
             importedFor = scope;
         } catch (SQLException e) {
             endImplicitAfter(e);
             throw lookup.lost(scope, e);
         }
-    }
-
-    /** Records that statements may bypass the wrapper, so that the snapshot must stay imported between statements. */
-    void markUnwrapped() {
-        unwrapped = true;
     }
 
     /** Records a failure or a rollback to a savepoint. */
@@ -214,16 +231,16 @@ final class SnapshotTransaction {
         if (scope == null) {
             return;
         }
-        if (guard.driver().state() == DriverView.State.FAILED) {
+        if (access.state() == DriverView.State.FAILED) {
             markLocksReleased();
         }
         endImplicitAfter(e);
         String state = String.valueOf(e.getSQLState());
         if (state.startsWith("08") || state.startsWith("57P")) {
-            throw enlistment.snapshotLookup().lost(scope, e);
+            throw lookups.get().lost(scope, e);
         }
         if (unwrapped) {
-            beforeOperation();
+            importIfReading();
         }
     }
 
@@ -250,7 +267,7 @@ final class SnapshotTransaction {
         onTransactionEnd();
         boolean ended = scope != null && checkTablesAndEnd(scope, commit || wasImplicit, checkAll);
         if (wasImplicit && !ended) {
-            Connection connection = guard.connection();
+            Connection connection = access.physical();
             BorrowedConnection.cleanUp(connection, () -> {
                 Sql.execute(connection, "commit");
             });
@@ -265,16 +282,16 @@ final class SnapshotTransaction {
 
     /** Returns whether the transaction has ended. Records a failure without throwing it, so that the connection is still cleaned up. */
     private boolean checkTablesAndEnd(BranchScope scope, boolean commit, boolean checkAll) {
-        SnapshotLookup lookup = enlistment.snapshotLookup();
+        SnapshotLookup lookup = lookups.get();
         try {
-            boolean restart = checkAll && guard.driver().state() == DriverView.State.FAILED;
-            if ((restart || guard.driver().state() == DriverView.State.OPEN)
-                    && enlistment.snapshotSql(guard.connection()) instanceof SnapshotSql.Importable sql) {
+            boolean restart = checkAll && access.state() == DriverView.State.FAILED;
+            if ((restart || access.state() == DriverView.State.OPEN)
+                    && access.dialect().snapshots() instanceof SnapshotSql.Importable sql) {
                 if (restart) {
-                    Sql.execute(guard.connection(), "rollback");
-                    sql.importSnapshot(guard.connection(), lookup.handle(scope, guard.connection()));
+                    Sql.execute(access.physical(), "rollback");
+                    sql.importSnapshot(access.physical(), lookup.handle(scope, access.physical()));
                 }
-                sql.endTransaction(guard.connection(), commit, checkAll)
+                sql.endTransaction(access.physical(), commit, checkAll)
                         .ifPresent(violation -> lookup.violated(scope, violation));
                 return true;
             }

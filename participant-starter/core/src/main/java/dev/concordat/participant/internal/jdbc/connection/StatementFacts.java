@@ -45,7 +45,6 @@ final class StatementFacts implements StatementPlan.Facts {
     public boolean test(Fact fact) throws SQLException {
         return switch (fact) {
             case IN_SCOPE -> scope != null;
-            case IN_SNAPSHOT -> transaction.snapshot().isReading();
             case READ_ONLY_SCOPE -> scope().isReadOnly();
             case CONVERSATION -> scope != null && scope.isConversation();
             case JOINS_STATEMENTS -> scope != null && scope.rules().joinsEveryStatement();

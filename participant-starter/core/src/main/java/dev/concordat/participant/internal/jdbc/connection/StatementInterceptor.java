@@ -66,10 +66,6 @@ final class StatementInterceptor {
         return guard.coversStatement();
     }
 
-    boolean hasImplicitSnapshot() {
-        return transaction.snapshot().isImplicit();
-    }
-
     /** Wrappers often leave the statement open with which they set their tenant. */
     void onOpen(Statement statement) throws SQLException {
         if (!target.variables().changeOf(lastSql).standalone()) {
@@ -162,7 +158,6 @@ final class StatementInterceptor {
         target.variables().onSuccess();
         LocalBranch current = transaction.branch();
         if (current == null) {
-            transaction.snapshot().onStatementSuccess();
             unenlisted.onStatementSuccess(written, lastSql);
             return;
         }
@@ -193,7 +188,6 @@ final class StatementInterceptor {
     Exception onFailure(SQLException e, DriverView.State before) throws SQLException {
         LocalBranch current = transaction.branch();
         if (current == null) {
-            transaction.snapshot().onStatementFailure(e);
             return unenlisted.onStatementFailure(e);
         }
         if (current instanceof HeldWork work) {

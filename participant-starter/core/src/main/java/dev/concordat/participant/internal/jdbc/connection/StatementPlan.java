@@ -36,8 +36,6 @@ final class StatementPlan {
         GUARDED_STATEMENT,
         /** In a local transaction that is no branch, where the server rejects writes. */
         GUARDED_TRANSACTION,
-        /** In the snapshot of a consistent read. */
-        SNAPSHOT,
         /** In a new branch that votes at its local commit. */
         EARLY_BRANCH,
         /** In the held transaction, until the local transaction ends. */
@@ -58,10 +56,8 @@ final class StatementPlan {
 
     /** What a placement can depend on. */
     enum Fact {
-        /** The thread is in a global transaction or a consistent read. */
+        /** The thread has a scope, which may be read-only. */
         IN_SCOPE,
-        /** The operation belongs to a consistent read. */
-        IN_SNAPSHOT,
         /** The scope may not write. */
         READ_ONLY_SCOPE,
         /** The scope's local transactions may be held open. */
@@ -141,7 +137,7 @@ final class StatementPlan {
         if (is(Fact.IN_EARLY_BRANCH) || is(Fact.IN_HELD_WORK)) {
             return inBranch(mayJoin);
         }
-        if (is(Fact.IN_SCOPE) && is(Fact.SETS_UP_SESSION) && !is(Fact.IN_SNAPSHOT)) {
+        if (is(Fact.IN_SCOPE) && is(Fact.SETS_UP_SESSION)) {
             return isPreliminary() ? Placement.UNDECIDED : Placement.SESSION_SET_UP;
         }
         if (mayJoin && isPreliminary() && is(Fact.MAY_SET_UP_SESSION) && !isIndependent()) {
@@ -190,9 +186,6 @@ final class StatementPlan {
     }
 
     private Placement withoutBranch() throws SQLException {
-        if (is(Fact.IN_SNAPSHOT)) {
-            return Placement.SNAPSHOT;
-        }
         if (!is(Fact.IN_SCOPE) || is(Fact.IN_INDEPENDENT_TRANSACTION)) {
             return Placement.PLAIN;
         }

@@ -28,6 +28,7 @@ final class StatementRouter {
     private final TargetConnection target;
     private final UnenlistedWork unenlisted;
     private final IndependentTransactionDetector detector;
+    private @Nullable Preparation preparation;
 
     /** The time during which a statement outside a local transaction has the connection of the held one. */
     @FunctionalInterface
@@ -73,17 +74,13 @@ final class StatementRouter {
     }
 
     void beforeSavepoint() throws SQLException {
-        target.closer().onUse();
-        if (transaction.snapshot().sessionStatements() == null) {
-            route(Operation.SAVEPOINT, null);
-        }
+        route(Operation.SAVEPOINT, null);
         beforeImplicitBegin();
     }
 
     /** Called before the driver sends something that opens the local transaction. */
     void beforeImplicitBegin() throws SQLException {
         if (transaction.branch() == null
-                && !transaction.snapshot().beforeImplicitBegin()
                 && BranchScope.current().isPresent()
                 && !target.current().getAutoCommit()
                 && guard.driver().beginsExplicitly()) {
@@ -97,20 +94,27 @@ final class StatementRouter {
 
     /** Enlists work on the unwrapped driver connection, which has bypassed the wrapper. */
     void beforeCommit() throws SQLException {
-        if (transaction.branch() == null
+        if (hasUnenlistedTransaction()) {
+            route(Operation.DIRECT, null);
+        }
+    }
+
+    boolean hasUnenlistedTransaction() throws SQLException {
+        return transaction.branch() == null
                 && !unenlisted.isGuardDeferred()
                 && guard.cachedDriver() != null
                 && !target.current().getAutoCommit()
-                && guard.driver().state() != DriverView.State.IDLE
-                && !transaction.snapshot().beforeCommit()) {
-            route(Operation.DIRECT, null);
-        }
+                && guard.driver().state() != DriverView.State.IDLE;
+    }
+
+    /** See {@link ConnectionAccess#bypassPlan}. */
+    void setPreparation(@Nullable Preparation replacement) {
+        preparation = replacement;
     }
 
     /** Sets up the branch or the read-only guard now, because further work may bypass the wrapper. */
     void beforeUnwrap() throws SQLException {
         target.use().markUnwrapped();
-        transaction.snapshot().markUnwrapped();
         route(Operation.UNWRAP, null);
         if (transaction.state() instanceof ConnectionState.Held held) {
             throw Refusals.unwrapInConversation(held.branch().key().transaction());
@@ -131,7 +135,10 @@ final class StatementRouter {
     /** {@code sql} is the text that is sent next, if there is one and it is known. */
     private Access route(Operation operation, StatementFacts facts, @Nullable String sql) throws SQLException {
         target.closer().onUse();
-        transaction.snapshot().leaveEarlierRead();
+        if (preparation != null && transaction.branch() == null) {
+            preparation.before(sql);
+            return NO_ACCESS;
+        }
         return switch (StatementPlan.decide(operation, facts)) {
             case UNDECIDED -> setUp(facts, sql, () -> {});
             case PLAIN -> setUp(facts, sql, () -> unenlisted.applyWritePolicy(executedSql(operation, sql)));
@@ -152,10 +159,6 @@ final class StatementRouter {
                         .inspectSql(sql));
             case CURRENT_BRANCH -> setUp(facts, sql, () -> continueBranch(facts.branch(), sql));
             case HELD_STATEMENT -> join(operation, facts, sql);
-            case SNAPSHOT -> {
-                transaction.snapshot().beforeOperation(facts.scope(), sql);
-                yield NO_ACCESS;
-            }
             case LEAVE_BRANCH -> {
                 if (facts.location() instanceof Location.Found found) {
                     target.route().recordLocation(found);

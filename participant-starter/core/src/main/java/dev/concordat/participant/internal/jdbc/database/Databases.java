@@ -9,7 +9,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,7 +27,6 @@ public final class Databases {
     private final Set<String> pendingSources = ConcurrentHashMap.newKeySet();
     private final DefaultResource resource =
             new CompositeJdbcResource(all, topology, () -> !pendingSources.isEmpty(), this::expectsAdditions);
-    private final Map<String, SnapshotSession> snapshots = new ConcurrentHashMap<>();
     private volatile boolean expectsAdditions;
     private volatile Runnable loginRefresher = () -> {};
 
@@ -282,10 +280,5 @@ public final class Databases {
     /** Returns the databases as one resource. It is not a bean, so that applications inject only their own resources. */
     public DefaultResource resource() {
         return resource;
-    }
-
-    /** Returns the live map of the snapshots that this instance holds open, by handle. */
-    public Map<String, SnapshotSession> snapshots() {
-        return snapshots;
     }
 }

@@ -2,10 +2,10 @@ package dev.concordat.participant.internal.jdbc.datasource;
 
 import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
-import dev.concordat.participant.internal.jdbc.connection.OutsideSnapshotGuard;
 import dev.concordat.participant.internal.spring.participation.UnsupportedParts;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.participant.internal.support.SpringMember;
+import dev.concordat.participant.internal.support.TransparentProxy;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -117,11 +117,11 @@ public final class EnlistingPostProcessor implements BeanPostProcessor, Ordered 
 
     /** A bean whose class cannot be proxied may be injected by that class, so it is replaced only if snapshots are on. */
     private DataSource guardExcluded(String name, String beanName, DataSource dataSource) {
-        boolean replaceable = OutsideSnapshotGuard.keepsClassOf(dataSource)
+        boolean replaceable = TransparentProxy.keepsClassOf(dataSource)
                 || beans.containsBean(SNAPSHOT_ORDERS)
                 || (beans.containsBean(beanName) && beans.getType(beanName, false) == DataSource.class);
         return replaceable && !isScopedProxy(name, beanName)
-                ? new OutsideSnapshotGuard("the DataSource '" + name + "' is excluded", enlistment).wrap(dataSource)
+                ? NonParticipatingSource.decorate(enlistment, "the DataSource '" + name + "' is excluded", dataSource)
                 : dataSource;
     }
 
@@ -130,10 +130,10 @@ public final class EnlistingPostProcessor implements BeanPostProcessor, Ordered 
         if (dataSource instanceof LazyConnectionDataSourceProxy lazy
                 && SpringMember.READ_ONLY_TARGET.get(lazy) instanceof DataSource target
                 && !DataSourceChain.enlists(target)) {
-            lazy.setReadOnlyDataSource(new OutsideSnapshotGuard(
-                            "the read-only target of the DataSource '" + name + "' is excluded or not a bean",
-                            enlistment)
-                    .wrap(target));
+            lazy.setReadOnlyDataSource(NonParticipatingSource.decorate(
+                    enlistment,
+                    "the read-only target of the DataSource '" + name + "' is excluded or not a bean",
+                    target));
         }
         return dataSource;
     }

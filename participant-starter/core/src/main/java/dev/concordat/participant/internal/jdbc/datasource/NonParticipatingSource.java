@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
+import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
 import dev.concordat.participant.internal.support.Closing;
 import java.io.Closeable;
 import java.sql.Connection;
@@ -44,5 +45,13 @@ public final class NonParticipatingSource extends DelegatingDataSource implement
     @Override
     public void close() {
         Closing.close(original);
+    }
+
+    /** Returns the decorator's wrapper of any DataSource that does not participate, or else that DataSource. */
+    static DataSource decorate(BranchEnlistment enlistment, String description, DataSource excluded) {
+        return enlistment
+                .decorator()
+                .map(decorator -> decorator.wrapExcluded(description, excluded))
+                .orElse(excluded);
     }
 }

@@ -2,7 +2,6 @@ package dev.concordat.participant.internal.jdbc.datasource;
 
 import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
-import dev.concordat.participant.internal.jdbc.connection.OutsideSnapshotGuard;
 import dev.concordat.participant.internal.jdbc.embedded.RefusingDataSource;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -91,7 +90,7 @@ public final class RoutedSources {
             status.markExcluded(name);
             source.set(new NonParticipatingSource(
                     target,
-                    new OutsideSnapshotGuard("the DataSource '" + name + "' is excluded", enlistment).wrap(target)));
+                    NonParticipatingSource.decorate(enlistment, "the DataSource '" + name + "' is excluded", target)));
             return;
         }
 

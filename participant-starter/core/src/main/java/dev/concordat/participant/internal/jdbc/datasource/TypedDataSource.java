@@ -2,7 +2,6 @@ package dev.concordat.participant.internal.jdbc.datasource;
 
 import dev.concordat.participant.internal.jdbc.connection.ConnectionSupplier;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
-import dev.concordat.participant.internal.jdbc.connection.OutsideSnapshotGuard;
 import dev.concordat.participant.internal.jdbc.embedded.RefusingDataSource;
 import dev.concordat.participant.internal.support.Closing;
 import dev.concordat.participant.internal.support.TransparentProxy;
@@ -49,7 +48,7 @@ public final class TypedDataSource implements InvocationHandler {
         this.wrapper = wrapper;
         this.target = target;
         // Spring's transaction managers replace a transaction-aware proxy with its target, which does not enlist.
-        this.keepsClass = OutsideSnapshotGuard.keepsClassOf(target)
+        this.keepsClass = TransparentProxy.keepsClassOf(target)
                 && allowsWrappedConnections(target.getClass())
                 && !hasPublicFields(target.getClass())
                 && !(target instanceof TransactionAwareDataSourceProxy);

@@ -94,8 +94,6 @@ class StatementPlanTest {
             early  | EXECUTE UNWRAP   | AUTO_COMMIT                                                  | GUARDED_STATEMENT
             early  | EXECUTE          | INDEPENDENT_WORK READ_ONLY_SCOPE                             | INDEPENDENT_TRANSACTION
             early  | EXECUTE          | READ_ONLY_SCOPE                                              | GUARDED_TRANSACTION
-            early  | EXECUTE UNWRAP   | READ_ONLY_SCOPE IN_SNAPSHOT                                  | SNAPSHOT
-            early  | EXECUTE          | READ_ONLY_SCOPE IN_SNAPSHOT AUTO_COMMIT                      | SNAPSHOT
 
             none   | CREATE SAVEPOINT |                                                              | UNDECIDED
             none   | EXECUTE UNWRAP   |                                                              | PLAIN

@@ -6,17 +6,16 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.verifyNoInteractions;
 import static org.mockito.Mockito.when;
 
-import com.zaxxer.hikari.HikariDataSource;
+import dev.concordat.participant.internal.detection.IndependentPackages;
+import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
+import dev.concordat.participant.internal.jdbc.connection.DataSourceDecorator;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.embedded.RefusingDataSource;
 import dev.concordat.verification.support.ClosedPort;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.Set;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
-import org.springframework.boot.jdbc.metadata.HikariDataSourcePoolMetadata;
 import org.springframework.core.Ordered;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -26,9 +25,14 @@ class EnlistingPostProcessorTest {
 
     private final StaticListableBeanFactory beans = new StaticListableBeanFactory();
     private final DataSourceRegistry dataSources = mock();
+    private final DataSourceDecorator decorator = mock();
     private final EnlistmentStatus enlistmentStatus = new EnlistmentStatus(beans);
     private final EnlistingPostProcessor processor = new EnlistingPostProcessor(
-            beans, new Exclusions(null, Set.of("reports")), () -> dataSources, mock(), enlistmentStatus);
+            beans,
+            new Exclusions(null, Set.of("reports")),
+            () -> dataSources,
+            new BranchEnlistment(mock(), mock(), mock(), mock(), IndependentPackages.DEFAULTS).decorateWith(decorator),
+            enlistmentStatus);
     private final DataSource server =
             new DriverManagerDataSource("jdbc:postgresql://" + ClosedPort.ADDRESS + "/nowhere");
 
@@ -47,8 +51,12 @@ class EnlistingPostProcessorTest {
     }
 
     @Test
-    void excludedDataSourceKeepsItsClass() {
-        assertThat(postProcess(server, "reports")).isInstanceOf(DriverManagerDataSource.class);
+    void excludedDataSourceIsRegisteredAndDecorated() {
+        DataSource decorated = new DelegatingDataSource(server);
+        when(decorator.wrapExcluded("the DataSource 'reports' is excluded", server))
+                .thenReturn(decorated);
+
+        assertThat(postProcess(server, "reports")).isSameAs(decorated);
 
         verify(dataSources).register("reports", server, DataSourceRole.EXCLUDED);
         assertThat(enlistmentStatus.hasNoParticipatingDatabase()).isTrue();
@@ -59,6 +67,7 @@ class EnlistingPostProcessorTest {
         assertThat(postProcess(new PrivateConstructor(), "reports")).isInstanceOf(PrivateConstructor.class);
         assertThat(((FinalMethod) postProcess(new FinalMethod(server), "reports")).target())
                 .isSameAs(server);
+        verifyNoInteractions(decorator);
     }
 
     private static class PrivateConstructor extends DelegatingDataSource {}
@@ -72,21 +81,6 @@ class EnlistingPostProcessorTest {
 
         public final DataSource target() {
             return target;
-        }
-    }
-
-    @Test
-    void excludedHikariPoolKeepsItsMetrics() throws SQLException {
-        DataSource driver = mock();
-        when(driver.getConnection()).thenAnswer(call -> mock(Connection.class));
-        try (HikariDataSource pool = new HikariDataSource()) {
-            pool.setDataSource(driver);
-            HikariDataSource bean = (HikariDataSource) postProcess(pool, "reports");
-
-            Connection connection = bean.getConnection();
-
-            assertThat(new HikariDataSourcePoolMetadata(bean).getActive()).isOne();
-            connection.close();
         }
     }
 
