@@ -11,9 +11,9 @@ import dev.concordat.participant.internal.adapter.springweb.RestClientBeanPostPr
 import dev.concordat.participant.internal.adapter.webflux.NonRedirectingConnector;
 import dev.concordat.participant.internal.adapter.webflux.WatchedWebClient;
 import dev.concordat.participant.internal.detection.IndependentPackages;
+import dev.concordat.participant.internal.feature.snapshot.OutsideSnapshotGuard;
 import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
-import dev.concordat.participant.internal.jdbc.connection.OutsideSnapshotGuard;
 import dev.concordat.participant.internal.jdbc.embedded.RefusingDataSource;
 import dev.concordat.participant.internal.spring.threads.ExecutorPostProcessor;
 import dev.concordat.participant.internal.support.Closing;

@@ -1,13 +1,13 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.detection.IndependentPackages;
+import dev.concordat.participant.internal.feature.snapshot.SnapshotDecorator;
+import dev.concordat.participant.internal.feature.snapshot.SnapshotLookup;
 import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
 import dev.concordat.participant.internal.jdbc.connection.BranchSettings;
 import dev.concordat.participant.internal.jdbc.connection.IncrementerPostProcessor;
 import dev.concordat.participant.internal.jdbc.connection.OutsideWrites;
-import dev.concordat.participant.internal.jdbc.connection.SnapshotDecorator;
-import dev.concordat.participant.internal.jdbc.connection.SnapshotLookup;
 import dev.concordat.participant.internal.jdbc.conversation.HeldLimits;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.database.Databases;

@@ -4,14 +4,14 @@ import dev.concordat.participant.internal.adapter.eclipselink.EclipseLinkCacheGu
 import dev.concordat.participant.internal.adapter.mybatis.MyBatisCacheBypass;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.feature.snapshot.JdbcSnapshotSource;
+import dev.concordat.participant.internal.feature.snapshot.SnapshotCacheOperations;
+import dev.concordat.participant.internal.feature.snapshot.SnapshotJCacheOperations;
+import dev.concordat.participant.internal.feature.snapshot.SnapshotLookup;
 import dev.concordat.participant.internal.feature.snapshot.SnapshotOrders;
 import dev.concordat.participant.internal.feature.snapshot.SnapshotReader;
-import dev.concordat.participant.internal.jdbc.connection.SnapshotLookup;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
 import dev.concordat.participant.internal.spring.properties.SnapshotProperties;
-import dev.concordat.participant.internal.transaction.guard.SnapshotCacheOperations;
-import dev.concordat.participant.internal.transaction.guard.SnapshotJCacheOperations;
 import dev.concordat.protocol.CutRequest;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;

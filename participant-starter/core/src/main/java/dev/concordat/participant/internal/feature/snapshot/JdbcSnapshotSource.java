@@ -1,8 +1,6 @@
 package dev.concordat.participant.internal.feature.snapshot;
 
-import dev.concordat.participant.internal.jdbc.connection.SnapshotLookup;
 import dev.concordat.participant.internal.jdbc.database.Databases;
-import dev.concordat.participant.internal.jdbc.database.SnapshotSession;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.DatabaseEntry;
 import dev.concordat.participant.internal.jdbc.datasource.PhaseTwoPool;

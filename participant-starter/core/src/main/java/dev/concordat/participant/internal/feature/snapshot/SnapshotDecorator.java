@@ -1,6 +1,9 @@
-package dev.concordat.participant.internal.jdbc.connection;
+package dev.concordat.participant.internal.feature.snapshot;
 
 import dev.concordat.participant.internal.detection.IndependentPackages;
+import dev.concordat.participant.internal.jdbc.connection.ConnectionSupplier;
+import dev.concordat.participant.internal.jdbc.connection.DataSourceDecorator;
+import dev.concordat.participant.internal.jdbc.connection.EnlistingConnection;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.guard.SnapshotGuard;
 import java.sql.Connection;

@@ -1,7 +1,6 @@
-package dev.concordat.participant.internal.jdbc.connection;
+package dev.concordat.participant.internal.feature.snapshot;
 
 import dev.concordat.participant.BranchRefusedException;
-import dev.concordat.participant.internal.jdbc.database.SnapshotSession;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;

@@ -1,5 +1,6 @@
-package dev.concordat.participant.internal.transaction.guard;
+package dev.concordat.participant.internal.feature.snapshot;
 
+import dev.concordat.participant.internal.transaction.guard.SnapshotGuard;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,9 @@
-package dev.concordat.participant.internal.jdbc.connection;
+package dev.concordat.participant.internal.feature.snapshot;
 
 import dev.concordat.participant.internal.detection.Callers;
 import dev.concordat.participant.internal.detection.IndependentPackages;
+import dev.concordat.participant.internal.jdbc.connection.EnlistingConnection;
+import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.dialect.PoolMember;
 import dev.concordat.participant.internal.support.LibraryMember;
 import dev.concordat.participant.internal.support.OptOut;

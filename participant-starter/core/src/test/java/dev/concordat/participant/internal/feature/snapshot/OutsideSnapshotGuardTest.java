@@ -1,4 +1,4 @@
-package dev.concordat.participant.internal.jdbc.connection;
+package dev.concordat.participant.internal.feature.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;

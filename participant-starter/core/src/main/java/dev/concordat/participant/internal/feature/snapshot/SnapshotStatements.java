@@ -1,6 +1,6 @@
-package dev.concordat.participant.internal.jdbc.connection;
+package dev.concordat.participant.internal.feature.snapshot;
 
-import dev.concordat.participant.internal.jdbc.database.SnapshotSession;
+import dev.concordat.participant.internal.jdbc.connection.JdbcCalls;
 import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.transaction.context.BranchScope;

@@ -1,6 +1,7 @@
-package dev.concordat.participant.internal.jdbc.connection;
+package dev.concordat.participant.internal.feature.snapshot;
 
 import dev.concordat.participant.internal.jdbc.connection.ConnectionAccess.Bypass;
+import dev.concordat.participant.internal.jdbc.connection.JdbcCalls;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;

@@ -1,4 +1,4 @@
-package dev.concordat.participant.internal.jdbc.database;
+package dev.concordat.participant.internal.feature.snapshot;
 
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;

@@ -1,5 +1,6 @@
-package dev.concordat.participant.internal.transaction.guard;
+package dev.concordat.participant.internal.feature.snapshot;
 
+import dev.concordat.participant.internal.transaction.guard.SnapshotGuard;
 import java.util.Objects;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.framework.ProxyFactory;

@@ -1,7 +1,8 @@
-package dev.concordat.participant.internal.jdbc.connection;
+package dev.concordat.participant.internal.feature.snapshot;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.detection.IndependentPackages;
+import dev.concordat.participant.internal.jdbc.connection.ConnectionAccess;
 import dev.concordat.participant.internal.jdbc.connection.ConnectionAccess.Bypass;
 import dev.concordat.participant.internal.jdbc.conversation.Inspection;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;

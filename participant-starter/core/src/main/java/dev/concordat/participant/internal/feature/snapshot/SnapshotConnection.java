@@ -1,7 +1,10 @@
-package dev.concordat.participant.internal.jdbc.connection;
+package dev.concordat.participant.internal.feature.snapshot;
 
 import dev.concordat.participant.internal.detection.IndependentPackages;
 import dev.concordat.participant.internal.jdbc.connection.ConnectionAccess.Bypass;
+import dev.concordat.participant.internal.jdbc.connection.EnlistingConnection;
+import dev.concordat.participant.internal.jdbc.connection.InterceptingConnection;
+import dev.concordat.participant.internal.jdbc.connection.JdbcCalls;
 import dev.concordat.participant.internal.jdbc.conversation.Inspection;
 import java.lang.reflect.Proxy;
 import java.sql.Array;
