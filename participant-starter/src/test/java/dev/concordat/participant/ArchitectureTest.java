@@ -169,13 +169,15 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule twoPhaseCommitDependsOnNoFeature = noClasses()
             .that()
-            .resideInAnyPackage(internal("transaction", "coordinator", "spring.annotation"))
+            .resideInAnyPackage(
+                    internal("transaction", "coordinator", "recovery", "jdbc", "support", "spring.annotation"))
             .or()
             .resideInAPackage(BASE + ".propagation")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(internal("feature"))
-            .because("features attach through TransactionFeature, ScopeExtension and Completion");
+            .because(
+                    "features attach through TransactionFeature, ScopeExtension, Completion, CutOrders and DataSourceDecorator");
 
     @ArchTest
     static final ArchRule protocolLogicUsesNoIoAndNoFramework = classes()

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -120,14 +121,17 @@ class PostgresReadsIT extends ConsistentReadCases {
                 PreparedStatement earlier = connection.prepareStatement("select balance from wallet")) {
             assertThat(balance(earlier)).isEqualTo(100);
 
-            PreparedStatement later = read(a, BOTH, () -> {
+            AtomicReference<PreparedStatement> later = new AtomicReference<>();
+            read(a, BOTH, () -> {
                 execute(databaseA, "update wallet set balance = 7");
                 assertThat(balance(earlier)).isEqualTo(100);
-                assertThat(balance(earlier.getConnection())).isEqualTo(100);
-                return connection.prepareStatement("select balance from wallet");
+                assertThat(earlier.getConnection()).isSameAs(connection);
+                later.set(connection.prepareStatement("select balance from wallet"));
+                return 0;
             });
 
-            assertThat(List.of(balance(earlier), balance(later))).containsOnly(7L);
+            assertThat(List.of(balance(earlier), balance(Objects.requireNonNull(later.get()))))
+                    .containsOnly(7L);
         }
     }
 
