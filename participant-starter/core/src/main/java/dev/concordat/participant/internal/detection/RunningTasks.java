@@ -27,12 +27,6 @@ public final class RunningTasks {
         return last != null && runsOwnWork() ? last : inspect().source();
     }
 
-    /** Whether an earlier inspection has found that the current thread runs submitted tasks. Inspects nothing. */
-    public static boolean hasRunSubmittedTask() {
-        Source last = LAST.get();
-        return last != null && last.isSubmitted();
-    }
-
     /** Whether the current thread is known not to run a submitted task, without inspecting it. */
     private static boolean runsOwnWork() {
         Source last = LAST.get();

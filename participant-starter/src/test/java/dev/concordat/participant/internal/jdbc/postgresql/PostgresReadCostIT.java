@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -55,7 +56,7 @@ class PostgresReadCostIT {
     private final HikariDataSource pool = pool("");
     private final JdbcFixture fixture = new JdbcFixture(direct).withTables();
     private final JdbcTemplate inScope = new JdbcTemplate(fixture.enlist(pool));
-    private final DataSource rejecting = rejectingContextlessWork();
+    private final DataSource rejecting = rejectingContextlessWork(pool);
     private final JdbcTemplate inTask = new JdbcTemplate(rejecting);
     private final ExecutorService executor = Executors.newSingleThreadExecutor();
 
@@ -71,7 +72,7 @@ class PostgresReadCostIT {
         return counted;
     }
 
-    private DataSource rejectingContextlessWork() {
+    private static DataSource rejectingContextlessWork(DataSource pool) {
         OutsideWrites writes = new OutsideWrites(
                 OutsideWrites.Mode.ALLOW, new CallSites(List.of()), System::nanoTime, ContextlessWork.rejecting());
         return new EnlistingDataSource(
@@ -88,7 +89,7 @@ class PostgresReadCostIT {
     void createObjects() throws Exception {
         fixture.execute("create function writes(wanted boolean) returns int language plpgsql as"
                 + " 'begin if wanted then insert into note values (''x''); end if; return 1; end'");
-        fixture.execute("create view writing as select writes(true)");
+        fixture.execute("create view writing as select n, writes(n > 1) from generate_series(1, 2) n");
         // The thread must not start in a scope.
         executor.submit(() -> {}).get();
     }
@@ -101,7 +102,7 @@ class PostgresReadCostIT {
         wire.close();
     }
 
-    /** The pool sometimes checks a connection, and a query's first execution in a task is guarded. */
+    /** The pool sometimes checks a connection. */
     private int leastRoundTrips(Runnable work) {
         return IntStream.range(0, 5).map(run -> wire.during(work)).min().orElseThrow();
     }
@@ -165,13 +166,11 @@ class PostgresReadCostIT {
     }
 
     @Test
-    void taskAddsNoRoundTripWhileNoGlobalTransactionIsOpen() {
+    void guardOfATaskAddsOneRoundTripToAQueryAndTwoToALocalTransaction() {
         Runnable query = () -> inTask.queryForList(QUERY, "a", "b");
 
-        assertThat(leastRoundTrips(() -> runTask(query))).isOne();
-        assertThat(leastRoundTrips(() -> runLocalTransaction(false, query))).isEqualTo(2);
-        assertThat(leastRoundTrips(() -> runLocalTransaction(true, () -> inTask.queryForList("select writes(false)"))))
-                .isEqualTo(2);
+        assertThat(leastRoundTrips(() -> runTask(query))).isEqualTo(2);
+        assertThat(leastRoundTrips(() -> runLocalTransaction(false, query))).isEqualTo(4);
     }
 
     @Test
@@ -182,19 +181,32 @@ class PostgresReadCostIT {
     }
 
     @Test
-    void taskCannotWriteThroughAView() {
-        assertRejected(() -> runTask(() -> inTask.queryForList("select * from writing")));
-        assertRejected(() -> runTask(() -> inTask.queryForList("select * from writing")));
+    void taskCannotWriteThroughAViewThatHasOnlyReadSoFar() {
+        String query = "select * from writing where n = ? limit 1";
+        runTask(() -> inTask.queryForList(query, 1));
+
+        assertRejected(() -> runTask(() -> inTask.queryForList(query, 2)));
+        assertRejected(() -> runLocalTransaction(false, () -> inTask.queryForList(query, 2)));
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void taskCannotWriteAfterAnUnguardedQuery(boolean readOnly) {
+    @CsvSource({"false, ''", "true, ''", "false, commit;", "true, commit;", "false, rollback;"})
+    void taskCannotWriteAfterAQuery(boolean readOnly, String prefix) {
         runTask(() -> inTask.queryForList(QUERY, "a", "b"));
 
         assertRejected(() -> runLocalTransaction(readOnly, () -> {
             inTask.queryForList(QUERY, "a", "b");
-            inTask.update("insert into note values ('x')");
+            inTask.execute(prefix + "insert into note values ('x')");
         }));
+    }
+
+    @Test
+    void taskCannotLeaveItsTransactionIfThePoolHasAutoCommitOff() {
+        try (HikariDataSource manual = pool("")) {
+            manual.setAutoCommit(false);
+            JdbcTemplate jdbc = new JdbcTemplate(rejectingContextlessWork(manual));
+
+            assertRejected(() -> runTask(() -> jdbc.execute("commit; insert into note values ('x')")));
+        }
     }
 }

@@ -155,7 +155,7 @@ final class ConnectionTransaction {
                 commit();
             }
             if (!on) {
-                unenlisted.beforeLocalTransaction();
+                unenlisted.applyWritePolicy(null);
             }
         } catch (SQLException | RuntimeException e) {
             target.closer().restoreOnClose();

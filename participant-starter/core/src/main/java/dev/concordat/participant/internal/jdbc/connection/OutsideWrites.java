@@ -49,7 +49,6 @@ public final class OutsideWrites {
     private final WarnOnce hourlyWarnings;
     private final ExpiringCache<String, Long> commitCounts;
     private final SiteSampler sampler;
-    private final ProvenQueries provenQueries;
     private volatile boolean ready;
 
     /** {@code nanos} is a monotonic clock, used to log a call site again after a day. */
@@ -58,7 +57,6 @@ public final class OutsideWrites {
         this.mode = mode;
         this.sites = sites;
         this.sampler = new SiteSampler(nanos);
-        this.provenQueries = new ProvenQueries(nanos);
         this.warned = new WarnOnce(nanos);
         this.hourlyWarnings = new WarnOnce(Duration.ofHours(1), nanos);
         this.commitCounts = new ExpiringCache<>(MAX_SITES, LOG_INTERVAL, nanos);
@@ -71,10 +69,6 @@ public final class OutsideWrites {
 
     ContextlessWork contextless() {
         return contextless;
-    }
-
-    ProvenQueries provenQueries() {
-        return provenQueries;
     }
 
     /** Whether to check this write, or the local transaction that ends with this statement. Only frequent repeats are left out. */

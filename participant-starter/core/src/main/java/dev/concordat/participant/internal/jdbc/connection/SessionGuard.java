@@ -149,25 +149,6 @@ final class SessionGuard {
         return guardsStatement || isEnabled();
     }
 
-    /** Makes the rest of a local transaction read-only, and also later ones if it has not begun yet. */
-    void enableLate() throws SQLException {
-        DriverView.State state = driver().state();
-        if (state == DriverView.State.IDLE) {
-            BorrowedConnection.inAutoCommit(connection, () -> {
-                enable();
-                return true;
-            });
-        } else if (state == DriverView.State.OPEN) {
-            openedTransaction = true;
-            readOnlySession().enableForTransaction();
-        }
-    }
-
-    /** Whether the driver makes each local transaction read-only, because the application has declared that. */
-    boolean beginsReadOnly() throws SQLException {
-        return readOnlySession().beginsReadOnly();
-    }
-
     /**
      * Makes a transaction that begins now read-only. A session setting would apply only to later ones.
      *

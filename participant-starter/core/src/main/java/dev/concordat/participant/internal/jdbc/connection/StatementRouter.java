@@ -101,7 +101,6 @@ final class StatementRouter {
 
     boolean hasUnenlistedTransaction() throws SQLException {
         return transaction.branch() == null
-                && !unenlisted.isGuardDeferred()
                 && guard.cachedDriver() != null
                 && !target.current().getAutoCommit()
                 && guard.driver().state() != DriverView.State.IDLE;

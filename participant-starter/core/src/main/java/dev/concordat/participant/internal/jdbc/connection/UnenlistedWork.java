@@ -1,12 +1,11 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
-import dev.concordat.participant.internal.detection.RunningTasks;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
+import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
-import dev.concordat.participant.internal.transaction.context.OpenScopes;
 import dev.concordat.participant.internal.transaction.context.RequiresNew;
 import dev.concordat.participant.internal.transaction.context.ThreadBinding;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
@@ -31,11 +30,6 @@ final class UnenlistedWork {
     private boolean wasWritable;
 
     private boolean hasWritten;
-    private boolean guardDeferred;
-
-    /** The statement outside any scope that the server is keeping from writing. */
-    private @Nullable String guardedSql;
-
     private @Nullable String lastSql;
 
     /** The thread for which {@link #contextless} was determined. A connection serves one task, so once is enough. */
@@ -56,11 +50,6 @@ final class UnenlistedWork {
      * @param sql the statement that is executed next; null for any other operation, or if the text is unknown
      */
     void applyWritePolicy(@Nullable String sql) throws SQLException {
-        boolean autoCommit = guard.connection().getAutoCommit();
-        guardDeferred = !autoCommit && (guardDeferred || mayDeferGuard());
-        if (sql != null && (autoCommit || guardDeferred) && isTaskWithoutTransactions() && isHarmless(sql)) {
-            return;
-        }
         Optional<BranchScope> scope = BranchScope.current();
         boolean allRefused = enlistment.outsideWrites().areRefused();
         if (scope.isPresent()
@@ -68,58 +57,20 @@ final class UnenlistedWork {
                         || ThreadBinding.strayThreadOrigin().isPresent()
                         || (contextlessWork().rejects() && isContextless()))) {
             wasWritable |= scope.isEmpty() || !scope.get().isReadOnly();
-            guardDeferred = false;
             guard.disable();
             return;
         }
-        guardedSql = sql;
+        boolean autoCommit = guard.connection().getAutoCommit();
         if (autoCommit && !allRefused) {
             guard.enableForStatement(sql);
         } else if (autoCommit || guard.isEnabled()) {
             guard.enable();
-        } else if (guardDeferred) {
-            guard.enableLate();
+        } else if (sql != null && guard.rules().mayLeaveReadOnlyTransaction(sql)) {
+            throw rejectOutsideScope(new SQLException(
+                    "A statement tried to leave the read-only transaction", SqlStates.READ_ONLY_TRANSACTION));
         } else {
             guard.enableForTransaction(!wasWritable);
         }
-    }
-
-    /** Called before auto-commit is switched off. */
-    void beforeLocalTransaction() throws SQLException {
-        if (guard.connection().getAutoCommit()) {
-            guardDeferred = mayDeferGuard();
-        }
-        if (!guardDeferred) {
-            applyWritePolicy(null);
-        }
-    }
-
-    /** The guard can wait if the database can add it to an open transaction. */
-    private boolean mayDeferGuard() throws SQLException {
-        return isTaskWithoutTransactions()
-                && !guard.driver().beginsExplicitly()
-                && guard.driver().state() == DriverView.State.IDLE;
-    }
-
-    /** Whether the local transaction gets its guard only before a statement that needs it. */
-    boolean isGuardDeferred() {
-        return guardDeferred && BranchScope.current().isEmpty();
-    }
-
-    /** Whether only a missing context can forbid writes, and no thread of the process is in a global transaction. */
-    private boolean isTaskWithoutTransactions() {
-        return contextlessWork().rejects()
-                && contextlessWork().isPossible()
-                && !OpenScopes.isAnyOpen()
-                && !guard.isEnabled()
-                && !enlistment.outsideWrites().areRefused()
-                && ThreadBinding.strayThreadOrigin().isEmpty()
-                && (RunningTasks.hasRunSubmittedTask() || isContextless());
-    }
-
-    private boolean isHarmless(String sql) throws SQLException {
-        return (guardDeferred && guard.beginsReadOnly())
-                || enlistment.outsideWrites().provenQueries().contains(sql, guard.rules());
     }
 
     private ContextlessWork contextlessWork() {
@@ -172,10 +123,6 @@ final class UnenlistedWork {
                     .setRollbackOnly(AbortCode.AUTO_COMMIT_WRITE, "the read-only mode was switched off by SQL");
             throw Refusals.autoCommitWrite(autoCommitScope.transaction(), null);
         }
-        if (sql != null && sql.equals(guardedSql)) {
-            enlistment.outsideWrites().provenQueries().add(sql);
-        }
-        guardedSql = null;
         lastSql = sql;
         if (warnsOfContextlessWrite()
                 && (written
@@ -204,16 +151,11 @@ final class UnenlistedWork {
 
     /** Called after a statement has failed; returns the exception to throw. */
     Exception onStatementFailure(SQLException e) {
-        guardedSql = null;
         DriverView driver = guard.cachedDriver();
         if (driver == null || !driver.isReadOnlyViolation(e)) {
             return e;
         }
-        onRejectedWrite.run();
-        Guards.WRITES.rejectStrayThread();
-        if (contextlessWork().rejects() && isContextless()) {
-            contextlessWork().report(WRITE, e);
-        }
+        SQLException outside = rejectOutsideScope(e);
         if (LocalTransactions.currentWrites() == RequiresNew.Writes.REFUSED) {
             return Refusals.requiresNewWrite(BranchScope.current().orElseThrow().transaction(), e);
         }
@@ -223,7 +165,17 @@ final class UnenlistedWork {
         }
         return autoCommitScope != null && guard.coversStatement()
                 ? Refusals.autoCommitWrite(autoCommitScope.transaction(), e)
-                : enlistment.outsideWrites().translateFailure(e);
+                : outside;
+    }
+
+    /** Throws if the thread's task may not write. Otherwise returns the failure, with the service's policy as its reason if that applies. */
+    private SQLException rejectOutsideScope(SQLException failure) {
+        onRejectedWrite.run();
+        Guards.WRITES.rejectStrayThread();
+        if (contextlessWork().rejects() && isContextless()) {
+            contextlessWork().report(WRITE, failure);
+        }
+        return enlistment.outsideWrites().translateFailure(failure);
     }
 
     /** Called before the commit of a local transaction. */

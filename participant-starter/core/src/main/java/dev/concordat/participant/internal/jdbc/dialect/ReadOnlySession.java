@@ -40,11 +40,6 @@ public interface ReadOnlySession {
         return false;
     }
 
-    /** Whether the driver begins each local transaction of this connection in read-only mode. Sends nothing. */
-    default boolean beginsReadOnly() {
-        return false;
-    }
-
     /** Runs the next auto-commit statement in a read-only transaction of its own. Only for a session that prefers it, or misses writes. */
     default StatementGuard beginStatement() throws SQLException {
         throw new IllegalStateException("This database guards only sessions and local transactions");

@@ -224,10 +224,6 @@ final class PostgresDriver implements DriverView {
         return physical == null ? State.UNKNOWN : Pgjdbc.state(physical);
     }
 
-    boolean beginsReadOnly() {
-        return physical != null && Pgjdbc.beginsReadOnly(physical);
-    }
-
     /** Returns a setting that the server reports automatically; null if it does not, as with some older versions. */
     @Nullable
     String setting(String name) {

@@ -89,11 +89,6 @@ final class PostgresReadOnlySession implements ReadOnlySession {
         return version.startsWith("14") || version.startsWith("15");
     }
 
-    @Override
-    public boolean beginsReadOnly() {
-        return driver.beginsReadOnly();
-    }
-
     /** The driver sends its BEGIN READ ONLY with the statement, unless it has the option {@code readOnlyMode=ignore}. */
     @Override
     public StatementGuard beginStatement() throws SQLException {
@@ -108,7 +103,7 @@ final class PostgresReadOnlySession implements ReadOnlySession {
             if (!physical.isReadOnly()) {
                 borrowed.setReadOnly(true);
             }
-            if (!beginsReadOnly()) {
+            if (!Pgjdbc.beginsReadOnly(physical)) {
                 Sql.execute(physical, READ_ONLY);
             }
         } catch (SQLException | RuntimeException e) {
