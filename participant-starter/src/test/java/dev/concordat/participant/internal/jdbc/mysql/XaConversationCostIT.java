@@ -3,12 +3,15 @@ package dev.concordat.participant.internal.jdbc.mysql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.participant.internal.jdbc.Callee;
 import dev.concordat.participant.internal.jdbc.ConversationCostContract;
+import dev.concordat.participant.internal.jdbc.PooledService;
 import dev.concordat.participant.internal.jdbc.RoundTripCounter;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.verification.support.MySqlServer;
 import java.io.IOException;
+import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -83,6 +86,17 @@ class XaConversationCostIT extends ConversationCostContract {
 
         // The pool lends this thread the connection that it has just returned.
         assertThatThrownBy(() -> fixture.jdbc.execute("select 1; select 2")).isInstanceOf(BadSqlGrammarException.class);
+    }
+
+    /** One round trip makes the session read-only, and one undoes that. */
+    @Test
+    void queryWithoutALocalTransactionTakesThreeRoundTrips() {
+        Runnable query = () -> fixture.jdbc.queryForList("select text from note where text = ?", "a");
+
+        assertThat(IntStream.range(0, 5)
+                        .map(run -> wire.during(() -> Callee.prepareEarly(PooledService.newKey("1"), query)))
+                        .min())
+                .hasValue(3);
     }
 
     @Test

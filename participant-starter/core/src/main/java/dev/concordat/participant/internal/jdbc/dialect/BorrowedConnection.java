@@ -387,7 +387,10 @@ public final class BorrowedConnection implements AutoCloseable {
     public static <T> T inAutoCommit(Connection connection, Work<T> work) throws SQLException {
         BorrowedConnection borrowed = new BorrowedConnection(connection);
         try {
-            borrowed.setAutoCommit(true);
+            // Connector/J would send the command even if nothing changes.
+            if (!connection.getAutoCommit()) {
+                borrowed.setAutoCommit(true);
+            }
             return work.run();
         } finally {
             borrowed.restore(false);
