@@ -9,10 +9,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.StringUtils;
 
 /**
  * The variables that the application has set by SQL on one of its connections, such as its tenant. They follow that connection
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionVariables {
 
     /** Other statements outside a branch are not worth parsing. */
-    private static final Pattern CANDIDATE = Pattern.compile("(?i)\\s*+(?:set|reset|use|discard|/\\*|--)");
+    private static final List<String> CANDIDATES = List.of("set", "reset", "use", "discard", "/*", "--");
 
     private final SessionGuard guard;
     private final ConnectionRoute route;
@@ -45,10 +46,19 @@ final class ConnectionVariables {
 
     /** Returns what the text changes, if it is known. */
     VariableChange changeOf(@Nullable String sql) throws SQLException {
-        return sql != null
-                        && (CANDIDATE.matcher(sql).lookingAt() || guard.rules().maySetVariableByFunction(sql))
+        return sql != null && (isCandidate(sql) || guard.rules().maySetVariableByFunction(sql))
                 ? guard.rules().traits(sql).variableChange()
                 : VariableChange.NONE;
+    }
+
+    private static boolean isCandidate(String sql) {
+        String text = sql.stripLeading();
+        for (String start : CANDIDATES) {
+            if (StringUtils.startsWithIgnoreCase(text, start)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Called before a statement runs in the current session. */

@@ -16,7 +16,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import javax.sql.PooledConnection;
@@ -43,6 +46,9 @@ public final class TypedDataSource implements InvocationHandler {
     private final DataSource wrapper;
     private final DataSource target;
     private final boolean keepsClass;
+
+    /** Each lookup would copy the method and repeat its access check. The proxy's class limits the entries. */
+    private final Map<Method, Optional<Method>> standardMethods = new ConcurrentHashMap<>();
 
     private TypedDataSource(DataSource wrapper, DataSource target) {
         this.wrapper = wrapper;
@@ -119,8 +125,9 @@ public final class TypedDataSource implements InvocationHandler {
         if (ReflectionUtils.isHashCodeMethod(method)) {
             return System.identityHashCode(proxy);
         }
-        Method standard =
-                ClassUtils.getMethodIfAvailable(DataSource.class, method.getName(), method.getParameterTypes());
+        Method standard = standardMethods
+                .computeIfAbsent(method, TypedDataSource::findStandard)
+                .orElse(null);
         if (standard != null) {
             Object result = call(wrapper, standard, arguments);
             return result == wrapper && ((Class<?>) arguments[0]).isInstance(proxy) && !unwrapsFurther()
@@ -137,6 +144,11 @@ public final class TypedDataSource implements InvocationHandler {
         refuseIfUnenlisted(method);
         Object result = call(target, method, arguments);
         return result == target && method.getReturnType().isInstance(proxy) ? proxy : result;
+    }
+
+    private static Optional<Method> findStandard(Method method) {
+        return Optional.ofNullable(
+                ClassUtils.getMethodIfAvailable(DataSource.class, method.getName(), method.getParameterTypes()));
     }
 
     /** Spring Boot unwraps a decorator such as P6Spy's to copy its pool's settings, and can continue only through the wrapper. */
