@@ -7,6 +7,9 @@ import java.security.NoSuchAlgorithmException;
 /** Computes SHA-256 digests. */
 public final class Sha256 {
 
+    /** Creating a digest costs more than hashing an id. A digest refers to no class of the application, so it may stay with its thread. */
+    private static final ThreadLocal<MessageDigest> REUSED = ThreadLocal.withInitial(Sha256::newDigest);
+
     private Sha256() {}
 
     public static MessageDigest newDigest() {
@@ -19,6 +22,6 @@ public final class Sha256 {
 
     /** Returns the digest of the text in UTF-8. */
     public static byte[] of(String text) {
-        return newDigest().digest(text.getBytes(StandardCharsets.UTF_8));
+        return REUSED.get().digest(text.getBytes(StandardCharsets.UTF_8));
     }
 }

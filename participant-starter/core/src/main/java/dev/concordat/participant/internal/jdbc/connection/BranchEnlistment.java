@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.detection.IndependentPackages;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.Databases.Location;
+import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.Dialects;
@@ -13,6 +14,7 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -150,9 +152,13 @@ public final class BranchEnlistment {
 
     /** Returns the participating databases' branches, for rules that depend on their catalogs. */
     List<BranchStore> stores() {
-        return databases.get().all().stream()
-                .map(database -> database.resource().branches().store())
-                .toList();
+        // No stream, because each statement of a branch calls this.
+        List<ParticipatingDatabase> all = databases.get().all();
+        List<BranchStore> stores = new ArrayList<>(all.size());
+        for (ParticipatingDatabase database : all) {
+            stores.add(database.resource().branches().store());
+        }
+        return stores;
     }
 
     OutsideWrites outsideWrites() {

@@ -9,6 +9,7 @@ import dev.concordat.protocol.TransactionId;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -51,8 +52,7 @@ final class PostgresRules implements SqlRules {
         if (traits.transactionCommand() != null) {
             throw Refusals.transactionCommand(transaction, traits.transactionCommand());
         }
-        if (traits.has(Effect.MENTIONS_NOTIFY)
-                || databases.get().stream().anyMatch(database -> database.mayNotify(traits.code()))) {
+        if (traits.has(Effect.MENTIONS_NOTIFY) || isAny(databases, database -> database.mayNotify(traits.code()))) {
             throw PostgresRefusals.autoCommitNotify(transaction);
         }
     }
@@ -67,7 +67,7 @@ final class PostgresRules implements SqlRules {
                 && !traits.has(Effect.WRITES_LARGE_OBJECT)
                 && !mayTakeAdvisoryLock(sql, databases)
                 && !mayTakeSessionLock(sql, databases)
-                && databases.get().stream().noneMatch(database -> database.mayNotify(traits.code()));
+                && !isAny(databases, database -> database.mayNotify(traits.code()));
     }
 
     @Override
@@ -79,8 +79,7 @@ final class PostgresRules implements SqlRules {
     @Override
     public boolean mayTakeSessionLock(String sql, Supplier<List<BranchStore>> databases) {
         PostgresTraits traits = traits(sql);
-        return traits.takesSessionLock()
-                || databases.get().stream().anyMatch(database -> database.mayLockSession(traits.code()));
+        return traits.takesSessionLock() || isAny(databases, database -> database.mayLockSession(traits.code()));
     }
 
     @Override
@@ -91,8 +90,16 @@ final class PostgresRules implements SqlRules {
     @Override
     public boolean mayTakeAdvisoryLock(String sql, Supplier<List<BranchStore>> databases) {
         PostgresTraits traits = traits(sql);
-        return traits.has(Effect.LOCKS_TRANSACTION)
-                || databases.get().stream().anyMatch(database -> database.mayLock(traits.code()));
+        return traits.has(Effect.LOCKS_TRANSACTION) || isAny(databases, database -> database.mayLock(traits.code()));
+    }
+
+    private static boolean isAny(Supplier<List<BranchStore>> databases, Predicate<BranchStore> condition) {
+        for (BranchStore database : databases.get()) {
+            if (condition.test(database)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override

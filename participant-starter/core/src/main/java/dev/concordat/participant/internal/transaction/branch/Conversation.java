@@ -66,6 +66,7 @@ public final class Conversation {
     private final Set<Call> enteredAfterNestedCall = new LinkedHashSet<>();
     private final Map<Call, Long> receiptsAtSavepoint = new LinkedHashMap<>();
     private long receipts;
+    private boolean hasIncomingCalls;
     private boolean hasFailedWork;
     private @Nullable String rollbackReason;
     private @Nullable String endReason;
@@ -127,6 +128,7 @@ public final class Conversation {
             completedCalls.add(call);
             if (call.branchId() != null) {
                 withCompletedCall.addFor(call.branchId());
+                hasIncomingCalls = true;
             }
         } else {
             receipts = atSavepoint == null ? receipts : atSavepoint;
@@ -136,7 +138,7 @@ public final class Conversation {
 
     /** Whether a call other than the initiator has left work. */
     public boolean hasIncomingCalls() {
-        return completedCalls.stream().anyMatch(call -> call.branchId() != null);
+        return hasIncomingCalls;
     }
 
     /** Whether this call is active in the conversation. */
