@@ -1,6 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.adapter.springweb.BootRestClientBuilders;
+import dev.concordat.participant.internal.spring.boot.HttpServiceBuilders;
 import dev.concordat.participant.internal.spring.boot.NonRedirectingConnectorBuilder;
 import dev.concordat.participant.internal.spring.boot.PropagatingRestClientCustomizer;
 import dev.concordat.participant.internal.support.BeanReplacer;
@@ -30,9 +31,13 @@ import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Mono;
 
 /** Adds propagation to the HTTP client builders of Spring Boot 4. */
-@AutoConfiguration(after = {ConcordatAutoConfiguration.class, ConcordatClientsAutoConfiguration.class})
+@AutoConfiguration(
+        after = {ConcordatAutoConfiguration.class, ConcordatClientsAutoConfiguration.class},
+        afterName = ClientBuildersAutoConfiguration.SERVICE_GROUPS + "HttpServiceClientAutoConfiguration")
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 class ClientBuildersAutoConfiguration {
+
+    static final String SERVICE_GROUPS = "org.springframework.boot.restclient.autoconfigure.service.";
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(RestClientCustomizer.class)
@@ -51,6 +56,14 @@ class ClientBuildersAutoConfiguration {
             return new BootRestClientBuilders(beans, RestClientAutoConfiguration.class, builder -> beans.getBean(
                             RestClientBuilderConfigurer.class)
                     .configure(builder));
+        }
+
+        /** Without Boot's configurer, one of the application could still supply a builder later. */
+        @Bean
+        @ConditionalOnMissingBean
+        @ConditionalOnBean(type = SERVICE_GROUPS + "PropertiesRestClientHttpServiceGroupConfigurer")
+        HttpServiceBuilders concordatHttpServiceBuilders() {
+            return new HttpServiceBuilders();
         }
     }
 

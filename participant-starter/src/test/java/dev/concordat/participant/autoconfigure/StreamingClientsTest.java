@@ -1,7 +1,11 @@
 package dev.concordat.participant.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.doReturn;
+import static org.mockito.Mockito.spy;
+import static org.mockito.Mockito.verify;
 
+import dev.concordat.participant.internal.adapter.springweb.RestClients;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.testapp.TestDefaults;
@@ -15,29 +19,41 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.http.client.autoconfigure.imperative.ImperativeHttpClientAutoConfiguration;
+import org.springframework.boot.http.client.autoconfigure.service.HttpServiceClientPropertiesAutoConfiguration;
 import org.springframework.boot.restclient.RestTemplateBuilder;
 import org.springframework.boot.restclient.autoconfigure.RestClientAutoConfiguration;
 import org.springframework.boot.restclient.autoconfigure.RestTemplateAutoConfiguration;
+import org.springframework.boot.restclient.autoconfigure.service.HttpServiceClientAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.core.Ordered;
 import org.springframework.core.io.InputStreamResource;
 import org.springframework.http.HttpEntity;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.StreamingHttpOutputMessage;
+import org.springframework.http.client.BufferingClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.mock.http.client.MockClientHttpRequest;
 import org.springframework.mock.http.client.MockClientHttpResponse;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
+import org.springframework.web.client.support.RestClientHttpServiceGroupConfigurer;
+import org.springframework.web.service.annotation.PostExchange;
+import org.springframework.web.service.registry.HttpServiceProxyRegistry;
+import org.springframework.web.service.registry.ImportHttpServices;
 
-/** Tests that the clients from Boot's builders do not buffer a body outside transactions, and still intercept every request. */
+/** Tests that clients do not buffer a body outside transactions, and still intercept every request. */
 class StreamingClientsTest {
 
     private static final URI ADDRESS = URI.create("http://stock.invalid/upload");
@@ -65,6 +81,88 @@ class StreamingClientsTest {
 
     private interface Upload extends BiConsumer<InputStreamResource, HttpHeaders> {}
 
+    interface Files {
+        @PostExchange
+        void post(URI address, @RequestBody InputStreamResource body, @RequestHeader Map<String, String> headers);
+    }
+
+    @ImportHttpServices(group = "files", types = Files.class)
+    @ImportHttpServices(group = "own", types = Files.class)
+    static class ServiceGroups {}
+
+    static class OwnBuilder implements RestClientHttpServiceGroupConfigurer {
+
+        @Override
+        public void configureGroups(Groups<RestClient.Builder> groups) {
+            groups.filterByName("own")
+                    .forEachClient(group -> RestClient.builder().defaultHeader("builder", "own"));
+        }
+
+        @Override
+        public int getOrder() {
+            return Ordered.HIGHEST_PRECEDENCE;
+        }
+    }
+
+    @Test
+    void groupKeepsTheBuilderThatTheApplicationSupplies() {
+        run(beans -> beans.getBean(HttpServiceProxyRegistry.class)
+                .getClient("own", Files.class)
+                .post(ADDRESS, emptyBody(), Map.of()));
+
+        assertThat(sent.get(0).getHeaders().getFirst("builder")).isEqualTo("own");
+    }
+
+    @Test
+    void templateBeanEnlistsEachCallOnceAfterAnyChange() {
+        ClientHttpRequestInterceptor own = (request, body, next) -> next.execute(request, body);
+        List<BiConsumer<RestTemplate, RestTemplate>> changes = List.of(
+                (bean, original) -> bean.getInterceptors().add(own),
+                (bean, original) -> bean.setInterceptors(List.of(own)),
+                (bean, original) -> bean.setBufferingPredicate((uri, method) -> true),
+                (bean, original) -> bean.setRequestFactory(new BufferingClientHttpRequestFactory(factory)),
+                (bean, original) -> original.getInterceptors().add(own),
+                (bean, original) -> {
+                    original.setRequestFactory(factory);
+                    bean.delete(ADDRESS);
+                });
+        run(beans -> changes.forEach(change -> {
+            RestTemplate original = new RestTemplate(factory);
+            RestTemplate bean =
+                    (RestTemplate) beans.getAutowireCapableBeanFactory().initializeBean(original, "template");
+            change.accept(bean, original);
+            sent.clear();
+
+            BranchRegistry registry = BranchRegistry.ofInitiator(new ParticipantName("travel"), false);
+            try (BranchScope.Binding binding = TestDefaults.scope(ID, registry, Duration.ofMinutes(5), System::nanoTime)
+                    .bind()) {
+                bean.delete(ADDRESS);
+                bean.delete(ADDRESS);
+            }
+
+            registry.seal();
+            assertThat(registry.rollbackCause()).isEmpty();
+            assertThat(sent)
+                    .map(request -> TransactionHeader.parse(
+                                    String.valueOf(request.getHeaders().getFirst(TransactionHeader.NAME)))
+                            .branch()
+                            .value())
+                    .containsExactly("1", "2");
+        }));
+    }
+
+    @Test
+    void templateBeanCanBeASpy() {
+        run(beans -> {
+            RestTemplate bean = (RestTemplate)
+                    beans.getAutowireCapableBeanFactory().initializeBean(spy(new RestTemplate(factory)), "spy");
+            doReturn("stubbed").when(bean).getForObject(ADDRESS, String.class);
+
+            assertThat(bean.getForObject(ADDRESS, String.class)).isEqualTo("stubbed");
+            verify(bean).getForObject(ADDRESS, String.class);
+        });
+    }
+
     @Test
     void bodyIsStreamedOutsideTransactions() {
         run(beans -> clients(beans).forEach(client -> {
@@ -74,7 +172,7 @@ class StreamingClientsTest {
 
             assertThat(body.available()).isEqualTo(100);
         }));
-        assertThat(sent).hasSize(5).allMatch(SentRequest::isExecuted);
+        assertThat(sent).hasSize(7).allMatch(SentRequest::isExecuted);
     }
 
     @Test
@@ -128,7 +226,13 @@ class StreamingClientsTest {
         RestTemplate template =
                 beans.getBean(RestTemplateBuilder.class).defaultHeader("a", "b").build();
         template.setRequestFactory(factory);
+        RestTemplate bean = beans.getBean(RestTemplate.class);
+        bean.setRequestFactory(factory);
+        // As the startup report does.
+        assertThat(RestClients.interceptorsOf(bean)).hasSize(1);
         return List.of(
+                upload(bean),
+                upload(beans.getBean(HttpServiceProxyRegistry.class).getClient("files", Files.class)),
                 upload(built),
                 upload(built.mutate().clone().defaultHeader("a", "b").build()),
                 upload((RestClient) beans.getAutowireCapableBeanFactory().initializeBean(built, "client")),
@@ -147,6 +251,10 @@ class StreamingClientsTest {
                 .toBodilessEntity();
     }
 
+    private static Upload upload(Files files) {
+        return (body, headers) -> files.post(ADDRESS, body, headers.toSingleValueMap());
+    }
+
     private static Upload upload(RestTemplate template) {
         return (body, headers) -> template.postForEntity(ADDRESS, new HttpEntity<>(body, headers), Void.class);
     }
@@ -163,7 +271,17 @@ class StreamingClientsTest {
                         ConcordatClientsAutoConfiguration.class,
                         ClientBuildersAutoConfiguration.class,
                         RestClientAutoConfiguration.class,
-                        RestTemplateAutoConfiguration.class))
+                        RestTemplateAutoConfiguration.class,
+                        HttpServiceClientPropertiesAutoConfiguration.class,
+                        ImperativeHttpClientAutoConfiguration.class,
+                        HttpServiceClientAutoConfiguration.class))
+                .withUserConfiguration(ServiceGroups.class)
+                .withBean(RestTemplate.class, RestTemplate::new)
+                .withBean(
+                        "factories",
+                        RestClientHttpServiceGroupConfigurer.class,
+                        () -> groups -> groups.forEachClient((group, builder) -> builder.requestFactory(factory)))
+                .withBean(OwnBuilder.class)
                 .run(test::accept);
     }
 }

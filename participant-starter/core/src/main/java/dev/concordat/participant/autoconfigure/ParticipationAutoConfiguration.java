@@ -1,6 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.adapter.rocketmq.RocketMqPostProcessor;
+import dev.concordat.participant.internal.adapter.springweb.RestClients;
 import dev.concordat.participant.internal.jdbc.connection.OutsideWrites;
 import dev.concordat.participant.internal.jdbc.datasource.Exclusions;
 import dev.concordat.participant.internal.spring.participation.Participation;
@@ -110,7 +111,7 @@ class ParticipationAutoConfiguration {
             return () -> {
                 List<Participation> found = new ArrayList<>();
                 found.addAll(describeBeans(beans, RestClient.class, ClientConfiguration::interceptors));
-                found.addAll(describeBeans(beans, RestTemplate.class, RestTemplate::getInterceptors));
+                found.addAll(describeBeans(beans, RestTemplate.class, RestClients::interceptorsOf));
                 return found;
             };
         }

@@ -71,7 +71,8 @@ final class InterceptorPlacement {
         return inList;
     }
 
-    private record Intercepting(ClientHttpRequestFactory delegate, BranchPropagationInterceptor interceptor)
+    /** Runs the interceptor, and buffers a body only in a transaction. */
+    record Intercepting(ClientHttpRequestFactory delegate, BranchPropagationInterceptor interceptor)
             implements ClientHttpRequestFactory {
 
         @Override

@@ -20,7 +20,7 @@ public final class RestClientBeanPostProcessor
         implements BeanPostProcessor, SmartInitializingSingleton, PriorityOrdered {
 
     private final Supplier<BranchPropagationInterceptor> interceptor;
-    private final List<RestTemplate> createdDuringStartup = new ArrayList<>();
+    private final List<Runnable> restorers = new ArrayList<>();
     private boolean started;
 
     /** The supplier is called when the first client bean is created. */
@@ -35,8 +35,7 @@ public final class RestClientBeanPostProcessor
             return bean;
         }
         if (bean instanceof RestTemplate template) {
-            RestClients.instrument(template, interceptor.get());
-            remember(template);
+            return instrument(template);
         } else if (bean instanceof RestClient.Builder builder) {
             RestClients.customize(builder, interceptor.get());
             return WatchedRestClient.decorate(builder);
@@ -49,22 +48,33 @@ public final class RestClientBeanPostProcessor
         return bean;
     }
 
-    private synchronized void remember(RestTemplate template) {
+    private Object instrument(RestTemplate template) {
+        if (TemplatePlacement.appliesTo(template)) {
+            TemplatePlacement placement = new TemplatePlacement(template, interceptor.get());
+            remember(placement::restore);
+            return placement.install();
+        }
+        RestClients.instrument(template, interceptor.get());
+        remember(() -> RestClients.instrument(template, interceptor.get()));
+        return template;
+    }
+
+    private synchronized void remember(Runnable restorer) {
         if (!started) {
-            createdDuringStartup.add(template);
+            restorers.add(restorer);
         }
     }
 
     /** Restores the interceptor where another bean replaced it with {@code setInterceptors} during startup. */
     @Override
     public void afterSingletonsInstantiated() {
-        List<RestTemplate> templates;
+        List<Runnable> pending;
         synchronized (this) {
             started = true;
-            templates = List.copyOf(createdDuringStartup);
-            createdDuringStartup.clear();
+            pending = List.copyOf(restorers);
+            restorers.clear();
         }
-        templates.forEach(template -> RestClients.instrument(template, interceptor.get()));
+        pending.forEach(Runnable::run);
     }
 
     @Override

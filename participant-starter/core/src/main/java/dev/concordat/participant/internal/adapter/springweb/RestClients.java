@@ -5,6 +5,7 @@ import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.ArrayList;
 import java.util.List;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
@@ -18,6 +19,21 @@ public final class RestClients {
     };
 
     private RestClients() {}
+
+    /** Returns a new builder whose clients can stream outside transactions. */
+    public static RestClient.Builder newBuilder() {
+        return WatchedRestClient.newBuilder();
+    }
+
+    /** Returns a template's interceptors. Calling the getter of its proxy would make it buffer; see {@link TemplatePlacement}. */
+    public static List<ClientHttpRequestInterceptor> interceptorsOf(RestTemplate template) {
+        if (AopProxyUtils.getSingletonTarget(template) instanceof RestTemplate target) {
+            return interceptorsOf(target);
+        }
+        return template.getRequestFactory() instanceof InterceptorPlacement.Intercepting own
+                ? List.of(own.interceptor())
+                : template.getInterceptors();
+    }
 
     /** Adds the interceptor to a template that one of Spring Boot's builders is building. */
     public static void customize(RestTemplate template, BranchPropagationInterceptor interceptor) {
@@ -60,13 +76,18 @@ public final class RestClients {
     }
 
     public static void instrument(RestTemplate template, BranchPropagationInterceptor interceptor) {
-        ObservationRegistry registry = template.getObservationRegistry();
-        if (registry != null) {
-            template.setObservationRegistry(CallFailures.addTo(registry));
-        }
         List<ClientHttpRequestInterceptor> chain = new ArrayList<>(template.getInterceptors());
         if (insert(chain, interceptor)) {
             template.setInterceptors(chain);
+        }
+        watch(template, interceptor);
+    }
+
+    /** Reports the template's failures, and the loss of its interceptor. */
+    static void watch(RestTemplate template, BranchPropagationInterceptor interceptor) {
+        ObservationRegistry registry = template.getObservationRegistry();
+        if (registry != null) {
+            template.setObservationRegistry(CallFailures.addTo(registry));
         }
         InterceptorRestorer.addTo(template, interceptor);
     }
