@@ -15,10 +15,13 @@ import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.time.temporal.TemporalAmount;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import javax.sql.DataSource;
+import org.apache.ibatis.session.SqlSessionFactory;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +30,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.mybatis.spring.SqlSessionFactoryBean;
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -242,6 +247,44 @@ class InjectionByClassIT {
 
     InjectionByClassIT() {
         new JdbcTemplate(injected.pool()).execute("create table note (text text)");
+    }
+
+    /** Only an instance of the second factory bean reveals the class of its product. */
+    record Mappers(SqlSessionFactory sessions, Duration narrower) {
+
+        @Bean
+        static SqlSessionFactoryBean sessions(DataSource dataSource) {
+            SqlSessionFactoryBean factory = new SqlSessionFactoryBean();
+            factory.setDataSource(dataSource);
+            return factory;
+        }
+
+        @Bean
+        static FactoryBean<TemporalAmount> amount() {
+            return new FactoryBean<>() {
+                @Override
+                public TemporalAmount getObject() {
+                    return Duration.ZERO;
+                }
+
+                @Override
+                public Class<?> getObjectType() {
+                    return Duration.class;
+                }
+            };
+        }
+    }
+
+    @Test
+    void staticFactoryBeanGetsAParticipatingDataSource() {
+        try (ConfigurableApplicationContext own = start(Mappers.class)) {
+            assertThat(own.getBean(Mappers.class)
+                            .sessions()
+                            .getConfiguration()
+                            .getEnvironment()
+                            .getDataSource())
+                    .isSameAs(own.getBean(DataSource.class));
+        }
     }
 
     private ConfigurableApplicationContext start(Class<?> beans) {

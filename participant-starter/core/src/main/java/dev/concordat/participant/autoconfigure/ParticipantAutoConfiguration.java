@@ -19,6 +19,7 @@ import dev.concordat.participant.internal.jdbc.datasource.EnlistingPostProcessor
 import dev.concordat.participant.internal.jdbc.datasource.EnlistmentStatus;
 import dev.concordat.participant.internal.jdbc.datasource.Exclusions;
 import dev.concordat.participant.internal.jdbc.datasource.OnDataSourceCondition;
+import dev.concordat.participant.internal.jdbc.datasource.StaticFactoryBeans;
 import dev.concordat.participant.internal.jdbc.dialect.DurabilityPolicy;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
 import dev.concordat.participant.internal.recovery.lifecycle.Identity;
@@ -53,6 +54,11 @@ import org.springframework.core.env.Environment;
 @EnableConfigurationProperties({CallbackProperties.class, DurabilityProperties.class})
 @Import({ParticipantStartConfiguration.class, ResourceConfiguration.class, DynamicDataSourceConfiguration.class})
 class ParticipantAutoConfiguration {
+
+    @Bean
+    static StaticFactoryBeans concordatStaticFactoryBeans() {
+        return new StaticFactoryBeans();
+    }
 
     @Bean
     static EnlistingPostProcessor concordatEnlistingPostProcessor(
