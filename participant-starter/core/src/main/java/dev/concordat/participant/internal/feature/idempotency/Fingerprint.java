@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class Fingerprint {
 
     private static final int MAX_ADDED_FIELDS = 8;
+    private static final int BLOCK_CHARACTERS = 128;
 
     private final List<@Nullable Object> arguments;
     private final Entities entities;
@@ -75,15 +78,22 @@ final class Fingerprint {
     List<String> afterCall() {
         List<Hashes> accepted = new ArrayList<>(List.of(own));
         if (hasNullContainer || hasNewEntity) {
-            Hashes after = new Hashes(new ValueGraph(arguments, entities, false));
-            if (hasNewEntity || after.tolerant().equals(own.tolerant())) {
-                accepted.add(after);
-            }
+            rehash().filter(after -> hasNewEntity || after.tolerant().equals(own.tolerant()))
+                    .ifPresent(accepted::add);
         }
         return accepted.stream()
                 .flatMap(each -> Stream.of(each.tolerant(), each.exact()))
                 .distinct()
                 .toList();
+    }
+
+    /** Returns empty if the call has grown its arguments past the limit, so that no retry can pass them. */
+    private Optional<Hashes> rehash() {
+        try {
+            return Optional.of(new Hashes(new ValueGraph(arguments, entities, false)));
+        } catch (TooManyValuesException grown) {
+            return Optional.empty();
+        }
     }
 
     /** Returns the names to store with the result, which tell a later call the fields that a deployment has added. */
@@ -148,10 +158,14 @@ final class Fingerprint {
     /** Returns the SHA-256 hash of the parts and their lengths. */
     static String hash(Stream<String> parts) {
         MessageDigest digest = Sha256.newDigest();
+        ByteBuffer block = ByteBuffer.allocate(Character.BYTES * BLOCK_CHARACTERS);
+        CharBuffer characters = block.asCharBuffer();
         parts.forEachOrdered(part -> {
-            ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + Character.BYTES * part.length());
-            bytes.putInt(part.length()).asCharBuffer().put(part);
-            digest.update(bytes.rewind());
+            digest.update(block.putInt(0, part.length()).array(), 0, Integer.BYTES);
+            for (int from = 0; from < part.length(); from += BLOCK_CHARACTERS) {
+                characters.clear().put(part, from, Math.min(part.length(), from + BLOCK_CHARACTERS));
+                digest.update(block.array(), 0, Character.BYTES * characters.position());
+            }
         });
         return HexFormat.of().formatHex(digest.digest());
     }

@@ -149,6 +149,11 @@ record ObjectState(Entities entities, boolean firstFormat, Consumer<Class<?>> un
                         && (field.getType().isArray() || size(value) == size(owner)));
     }
 
+    /** Returns the number of elements without reading them. */
+    static int elementCount(Object owner) {
+        return owner instanceof Object[] array ? array.length : Math.max(0, size(owner));
+    }
+
     private static int size(@Nullable Object value) {
         return value instanceof Map<?, ?> map
                 ? map.size()

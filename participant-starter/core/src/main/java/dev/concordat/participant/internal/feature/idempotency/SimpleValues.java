@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.feature.idempotency;
 
 import dev.concordat.participant.internal.feature.json.ValueComparison;
 import java.io.Serializable;
+import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.math.BigDecimal;
@@ -18,9 +19,11 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Calendar;
 import java.util.Date;
+import java.util.Objects;
 import java.util.TimeZone;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
@@ -46,6 +49,12 @@ final class SimpleValues {
         }
         if (value instanceof HashedBytes bytes) {
             return bytes.hash();
+        }
+        if (ClassUtils.isPrimitiveArray(value.getClass())) {
+            // The same hash as for a list of these elements, without a node for each.
+            return Fingerprint.hash(IntStream.range(0, Array.getLength(value))
+                    .mapToObj(index ->
+                            Objects.requireNonNull(describe(Array.get(value, index), firstFormat, uncompared))));
         }
         if (ObjectState.isContainer(value)) {
             return null;

@@ -49,6 +49,7 @@ final class ValueGraph {
 
     private final Set<Class<?>> uncompared = new LinkedHashSet<>();
 
+    private int partCount;
     private boolean hasReference;
     private boolean hasNewEntity;
     private boolean hasNullContainer;
@@ -59,18 +60,24 @@ final class ValueGraph {
         /** Null for a simple value, whose description is its text. */
         final @Nullable Object composite;
 
-        final List<Part> parts = new ArrayList<>(0);
-        final List<Node> parents = new ArrayList<>(0);
+        final List<Part> parts;
+        final List<Node> parents;
         String description;
         int unsortedParts;
 
         Node(@Nullable Object composite, String description) {
             this.composite = composite;
+            this.parts = composite == null ? List.of() : new ArrayList<>(0);
+            this.parents = composite == null ? List.of() : new ArrayList<>(0);
             this.description = description;
         }
     }
 
-    /** See {@link Fingerprint} for the formats. */
+    /**
+     * See {@link Fingerprint} for the formats.
+     *
+     * @throws TooManyValuesException before anything is hashed
+     */
     ValueGraph(List<@Nullable Object> arguments, Entities entities, boolean firstFormat) {
         this.arguments = arguments;
         this.entities = entities;
@@ -81,7 +88,10 @@ final class ValueGraph {
             Node node = composites.get(i);
             Object value = Objects.requireNonNull(node.composite);
             // A read-only view can hide a lazy collection.
-            entities.withoutLoading(() -> state.forEachPart(value, (field, part) -> add(node, field, part)))
+            entities.withoutLoading(() -> {
+                        TooManyValuesException.check((long) partCount + ObjectState.elementCount(value));
+                        state.forEachPart(value, (field, part) -> add(node, field, part));
+                    })
                     .ifPresent(association -> {
                         hasReference = true;
                         uncompared.add(value.getClass());
@@ -199,6 +209,7 @@ final class ValueGraph {
     }
 
     private void add(Node node, @Nullable Field field, @Nullable Object value) {
+        TooManyValuesException.check(++partCount);
         hasNullContainer |= value == null
                 && field != null
                 && (Collection.class.isAssignableFrom(field.getType()) || Map.class.isAssignableFrom(field.getType()));

@@ -10,10 +10,13 @@ import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.json.Json;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
 import java.time.DayOfWeek;
 import java.time.LocalDate;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Currency;
 import java.util.Date;
 import java.util.List;
@@ -22,6 +25,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -30,6 +34,7 @@ import org.springframework.core.io.support.PropertiesLoaderUtils;
 import org.springframework.http.ResponseEntity;
 import org.springframework.messaging.support.GenericMessage;
 import org.springframework.mock.web.MockMultipartFile;
+import org.springframework.util.ObjectUtils;
 
 /** The hashes and results here are golden values: rows that a release has stored must still match. */
 class IdempotencyFormatTest {
@@ -42,6 +47,11 @@ class IdempotencyFormatTest {
     private final ExactJson json = new ExactJson(Json::wire);
     private final StoredResults results =
             new StoredResults(json, ENTITIES, ResolvableType.forClass(Deposit.class), null);
+
+    static class Cart {
+        @Nullable
+        List<String> items;
+    }
 
     IdempotencyFormatTest() throws IOException {}
 
@@ -74,6 +84,64 @@ class IdempotencyFormatTest {
             assertThat(fingerprint.column()).isEqualTo(golden.getProperty("first." + name));
             assertThat(fingerprint.afterCall()).startsWith(golden.getProperty("second." + name));
         });
+    }
+
+    @Test
+    void primitiveArrayHasTheHashesOfItsElements() {
+        for (Object array : List.of(new long[0], new double[] {2.0, Double.NaN}, new char[] {'a'}, new boolean[2])) {
+            Fingerprint streamed = new Fingerprint(List.of(new Deposit(1, array)), ENTITIES);
+            Fingerprint boxed = new Fingerprint(List.of(new Deposit(1, ObjectUtils.toObjectArray(array))), ENTITIES);
+
+            assertThat(streamed.column()).isEqualTo(boxed.column());
+            assertThat(streamed.afterCall()).isEqualTo(boxed.afterCall());
+            assertThat(streamed.fieldNames()).isEqualTo(boxed.fieldNames());
+        }
+    }
+
+    @Test
+    void longTextHasTheHashOfItsLengthAndCharacters() {
+        String text = "a\u20ac\ud800".repeat(100);
+        ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + Character.BYTES * text.length());
+        bytes.putInt(text.length()).asCharBuffer().put(text);
+
+        assertThat(Fingerprint.hash(Stream.of(text))).isEqualTo(Fingerprint.hash(bytes.rewind()));
+    }
+
+    @Test
+    void collectionPastTheLimitIsRejectedWithoutReadingAnElement() {
+        List<Object> large = new AbstractList<>() {
+            @Override
+            public Object get(int index) {
+                throw new AssertionError("read");
+            }
+
+            @Override
+            public int size() {
+                return TooManyValuesException.MAX_VALUES;
+            }
+        };
+
+        assertThatThrownBy(() -> new Fingerprint(List.of(large), ENTITIES))
+                .hasMessageContainingAll("has not run", "1000000", "split the call");
+    }
+
+    @Test
+    void argumentsAtTheLimitAreAcceptedAndAPrimitiveArrayCountsAsOneValue() {
+        List<@Nullable Object> arguments =
+                List.of(Collections.nCopies(TooManyValuesException.MAX_VALUES - 2, "a"), new int[9]);
+
+        assertThat(new ValueGraph(arguments, ENTITIES, false).fitsFirstFormat()).isTrue();
+    }
+
+    @Test
+    void callMayGrowItsArgumentsPastTheLimit() {
+        Cart cart = new Cart();
+        Fingerprint fingerprint = new Fingerprint(List.of(cart), ENTITIES);
+        List<String> before = fingerprint.afterCall();
+
+        cart.items = Collections.nCopies(TooManyValuesException.MAX_VALUES, "a");
+
+        assertThat(fingerprint.afterCall()).isEqualTo(before);
     }
 
     @Test
