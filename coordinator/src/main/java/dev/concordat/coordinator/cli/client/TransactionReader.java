@@ -22,8 +22,11 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class TransactionReader {
 
-    /** The maximum number of committing transactions, and of aborting ones, that {@link #decided} reads. */
+    /** The maximum number of committing transactions, and of aborting ones, that {@link #undelivered} reads. */
     static final int MAX_UNFINISHED = 10_000;
+
+    /** The same for {@link #decided}. It limits only the heap of an audit, which must check them all. */
+    static final int MAX_AUDITED_UNFINISHED = 250_000;
 
     /** The maximum number of committed transactions that {@link #decided} reads. */
     static final int MAX_COMMITTED = 100_000;
@@ -67,14 +70,14 @@ public final class TransactionReader {
     }
 
     /**
-     * Lists the committing and the aborting transactions of any age, at most {@value #MAX_UNFINISHED} of each, and then
+     * Lists the committing and the aborting transactions of any age, at most {@value #MAX_AUDITED_UNFINISHED} of each, and then
      * at most {@value #MAX_COMMITTED} committed ones; each group newest first. A transaction that completes during the
      * listing therefore appears last as committed.
      *
      * @param since the earliest creation time of the committed transactions to read
      */
     public TransactionListing decided(Instant since) {
-        TransactionListing undelivered = undelivered();
+        TransactionListing undelivered = undelivered(MAX_AUDITED_UNFINISHED);
         List<TransactionView> found = new ArrayList<>(undelivered.views());
         boolean committedComplete = list("status=committed", since, MAX_COMMITTED, found);
         return new TransactionListing(found, undelivered.truncated() || !committedComplete);
@@ -82,9 +85,13 @@ public final class TransactionReader {
 
     /** Lists the transactions that are decided but not complete. */
     public TransactionListing undelivered() {
+        return undelivered(MAX_UNFINISHED);
+    }
+
+    private TransactionListing undelivered(int limit) {
         List<TransactionView> found = new ArrayList<>();
-        boolean committing = list("status=committing", Instant.MIN, MAX_UNFINISHED, found);
-        boolean aborting = list("status=aborting", Instant.MIN, MAX_UNFINISHED, found);
+        boolean committing = list("status=committing", Instant.MIN, limit, found);
+        boolean aborting = list("status=aborting", Instant.MIN, limit, found);
         return new TransactionListing(found, !(committing && aborting));
     }
 

@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -40,10 +41,13 @@ class TransactionReaderTest {
 
     private void list(HttpExchange exchange) throws IOException {
         requests.incrementAndGet();
-        TransactionId after =
-                new TransactionId(exchange.getRequestURI().getQuery().replaceAll(".*after=", ""));
-        List<TransactionId> page =
-                stored.headSet(after, false).reversed().stream().limit(500).toList();
+        String query = exchange.getRequestURI().getQuery();
+        NavigableSet<TransactionId> older = query.contains("after=")
+                ? stored.headSet(new TransactionId(query.replaceAll(".*after=", "")), false)
+                : stored;
+        List<TransactionId> page = query.matches(".*status=(?!committing).*")
+                ? List.of()
+                : older.descendingSet().stream().limit(500).toList();
         String items = page.stream()
                 .map(id -> "{\"transaction\":\"" + id + "\",\"status\":\"committing\",\"branches\":[],\"timeline\":[]}")
                 .collect(Collectors.joining(","));
@@ -70,6 +74,17 @@ class TransactionReaderTest {
 
         assertThat(reader.findInPages(wanted).keySet()).isEqualTo(stored);
         assertThat(requests).hasValue(6);
+    }
+
+    @Test
+    void auditListsMoreUnacknowledgedCommitsThanTheStatusDoes() {
+        stored.addAll(ids(TransactionReader.MAX_UNFINISHED + 1, 1));
+
+        TransactionReader.TransactionListing listing = reader.decided(Instant.EPOCH);
+
+        assertThat(listing.truncated()).isFalse();
+        assertThat(listing.views().size()).isEqualTo(stored.size());
+        assertThat(requests).hasValue(23);
     }
 
     @Test
