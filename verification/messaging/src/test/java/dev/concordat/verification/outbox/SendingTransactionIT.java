@@ -19,6 +19,7 @@ import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
@@ -45,6 +46,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.context.WebApplicationContext;
@@ -271,6 +273,28 @@ class SendingTransactionIT {
         });
 
         assertThat(published()).containsExactly("committed");
+    }
+
+    @Test
+    void furtherSendsDoNotSortTheSynchronizations() {
+        AtomicInteger sorts = new AtomicInteger();
+
+        work.global(() -> local("first").executeWithoutResult(status -> {
+            rabbit.convertAndSend("first");
+            rabbit.convertAndSend("second");
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public int getOrder() {
+                    sorts.incrementAndGet();
+                    return 0;
+                }
+            });
+            sorts.set(0);
+            rabbit.convertAndSend("third");
+            assertThat(sorts).hasValue(0);
+        }));
+
+        assertThat(published()).containsExactly("first", "second", "third");
     }
 
     @Test

@@ -29,6 +29,7 @@ final class LocalMessages implements TransactionSynchronization, LocalTransactio
     private final IdentityHashMap<Object, Integer> savepoints = new IdentityHashMap<>();
 
     private @Nullable Enlistment enlistment;
+    private LocalTransactions.@Nullable LocalTransaction lastSender;
     private boolean written;
     private boolean committed;
 
@@ -44,6 +45,7 @@ final class LocalMessages implements TransactionSynchronization, LocalTransactio
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
             for (TransactionSynchronization registered : TransactionSynchronizationManager.getSynchronizations()) {
                 if (registered instanceof LocalMessages existing && !existing.written) {
+                    existing.lastSender = transaction.tracked();
                     return existing;
                 }
             }
@@ -53,6 +55,12 @@ final class LocalMessages implements TransactionSynchronization, LocalTransactio
             transaction.tracked().addLastWrite(created);
         }
         return created;
+    }
+
+    /** Whether {@link #of} would find this instance again. That search copies and sorts all of the thread's synchronizations. */
+    @SuppressWarnings("ReferenceEquality")
+    boolean isStillCurrentFor(SendingTransaction sender) {
+        return lastSender != null && lastSender == sender.tracked() && !written;
     }
 
     void add(Message message) {
@@ -88,11 +96,14 @@ final class LocalMessages implements TransactionSynchronization, LocalTransactio
 
     /** Marks this synchronization as one of its thread, whose callbacks are not deferred until the global outcome. */
     @Override
-    public void suspend() {}
+    public void suspend() {
+        lastSender = null;
+    }
 
     /** The only report of its end that a transaction gives if its manager is not a bean. */
     @Override
     public void afterCompletion(int status) {
+        lastSender = null;
         if (status != STATUS_COMMITTED) {
             messages.clear();
         } else if (transaction.tracked() == null) {

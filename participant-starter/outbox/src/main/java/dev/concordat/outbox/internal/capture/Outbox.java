@@ -144,13 +144,16 @@ public final class Outbox {
 
         return transaction == null
                 ? null
-                : LocalMessages.of(transaction, held.get(), messages -> {
-                    if (transaction.isIndependent()) {
-                        held.get().defaultStore().insert(messages);
-                    } else {
-                        hold(scope, messages);
-                    }
-                });
+                : messagesOf(scope)
+                        .localMessages(
+                                transaction,
+                                () -> LocalMessages.of(transaction, held.get(), messages -> {
+                                    if (transaction.isIndependent()) {
+                                        held.get().defaultStore().insert(messages);
+                                    } else {
+                                        hold(scope, messages);
+                                    }
+                                }));
     }
 
     void hold(BranchScope scope, List<Message> messages) {

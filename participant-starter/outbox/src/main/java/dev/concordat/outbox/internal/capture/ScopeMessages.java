@@ -7,7 +7,9 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.spi.Enlistment;
+import java.lang.ref.WeakReference;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Numbers the messages of one initiator or request, and stores those sent outside local transactions. Thread-safe. */
@@ -17,8 +19,21 @@ final class ScopeMessages {
     private @Nullable OutboxStore store;
     private @Nullable BranchKey branch;
 
+    /** Weak, because the messages refer to the scope, which is the weak key of this object. */
+    private volatile WeakReference<@Nullable LocalMessages> lastLocal = new WeakReference<>(null);
+
     synchronized int nextNumber() {
         return ++sent;
+    }
+
+    /** Returns the messages of a local transaction, and searches for them only if the last send was in another. */
+    LocalMessages localMessages(SendingTransaction transaction, Supplier<LocalMessages> search) {
+        LocalMessages local = lastLocal.get();
+        if (local == null || !local.isStillCurrentFor(transaction)) {
+            local = search.get();
+            lastLocal = new WeakReference<>(local);
+        }
+        return local;
     }
 
     /** Holds no lock while it waits for the conversation's turn, which another sender may have. */
