@@ -48,8 +48,11 @@ final class HeldStore {
     boolean insert(Message message, BranchKey branch, Duration timeout) {
         try {
             // No order repeats this, so it gets more time.
-            return LockWaits.repeat(() -> inDurableTransaction(connection -> {
-                if (outcome(independent(connection), branch).isPresent()) {
+            return LockWaits.repeat(() -> inTransaction(connection -> {
+                // The same round trip makes the commit durable.
+                String query = "select (" + fence.selectKind(owner, branch) + "), true"
+                        + table.dialect().durableClause();
+                if (independent(connection).queryForObject(query, (row, number) -> row.getString(1) != null)) {
                     return false;
                 }
                 OutboxTable.insert(
@@ -97,9 +100,7 @@ final class HeldStore {
                     ? requested
                     : outcome(jdbc, branch).orElseThrow();
             if (stored == FenceKind.WORK) {
-                jdbc.batchUpdate(
-                        "update " + table.name() + " set held_by = null where id = ?",
-                        ids.stream().map(id -> new Object[] {id}).toList());
+                table.release(jdbc, ids);
             } else {
                 table.delete(jdbc, ids);
             }
@@ -125,16 +126,20 @@ final class HeldStore {
         return IndependentJdbc.of(new SingleConnectionDataSource(connection, true));
     }
 
-    /** Uses no transaction manager, because the thread may be completing one of the application's transactions. */
     private <T> T inDurableTransaction(Function<Connection, T> work) {
+        return inTransaction(connection -> {
+            String durable = table.dialect().durableClause();
+            if (!durable.isEmpty()) {
+                independent(connection).execute("select 1 where true" + durable);
+            }
+            return work.apply(connection);
+        });
+    }
+
+    /** Uses no transaction manager, because the thread may be completing one of the application's transactions. */
+    private <T> T inTransaction(Function<Connection, T> work) {
         try (Connection connection = dataSource.getConnection()) {
-            return BorrowedConnection.inTransaction(connection, () -> {
-                String durable = table.dialect().durableClause();
-                if (!durable.isEmpty()) {
-                    independent(connection).execute("select 1 where true" + durable);
-                }
-                return work.apply(connection);
-            });
+            return BorrowedConnection.inTransaction(connection, () -> work.apply(connection));
         } catch (SQLException e) {
             throw new DataAccessResourceFailureException("Could not write held messages to the outbox", e);
         }

@@ -88,6 +88,13 @@ record OutboxTable(TableSql dialect, String name, String owner) {
         }
     }
 
+    /** Releases held rows to the relay in one statement. */
+    void release(JdbcTemplate jdbc, List<Long> ids) {
+        if (!ids.isEmpty()) {
+            jdbc.update(dialect.updateByKey(name) + " set held_by = null" + whereIdIn(ids));
+        }
+    }
+
     /** Uses literals, so that no plan from a smaller table is reused. */
     String whereIdIn(List<Long> ids) {
         return " where " + dialect.idIn(ids.stream().map(String::valueOf).collect(Collectors.joining(",")));

@@ -179,9 +179,15 @@ public final class RelayQueue {
         if (published.isEmpty() && errors.isEmpty()) {
             return;
         }
+        List<Long> ids = published.stream().map(Entry::id).toList();
         try {
+            if (errors.isEmpty() && connection.getAutoCommit()) {
+                // One statement is atomic without the round trips of a transaction.
+                table.delete(jdbc, ids);
+                return;
+            }
             BorrowedConnection.inTransaction(connection, () -> {
-                table.delete(jdbc, published.stream().map(Entry::id).toList());
+                table.delete(jdbc, ids);
                 errors.keySet().stream()
                         .collect(Collectors.groupingBy(
                                 entry -> new Retry(Objects.requireNonNull(errors.get(entry)), backOffMillis(entry))))

@@ -20,10 +20,15 @@ import dev.concordat.test.spi.ParticipantResourceContract;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.MySqlServer;
 import dev.concordat.verification.support.PostgresServer;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +36,12 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.aop.MethodBeforeAdvice;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.target.SingletonTargetSource;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.util.Assert;
 
@@ -48,9 +57,11 @@ class HeldRowsIT {
         final OutboxStores stores;
         final HeldRows rows;
         final String id = UUID.randomUUID().toString();
+        private final List<String> requests = new CopyOnWriteArrayList<>();
         private @Nullable Enlister enlister;
 
-        Cases(DataSource database) {
+        Cases(DataSource pool) {
+            DataSource database = recording(pool, requests);
             jdbc = new JdbcTemplate(database);
             stores = new OutboxStores(() -> List.of(database), () -> List.of(database), "shop", true, () -> true);
             rows = new HeldRows(stores, OWNER, () -> false);
@@ -96,6 +107,34 @@ class HeldRowsIT {
                     .isEqualTo(CommitOutcome.done());
             assertThat(timesCommitted(id)).isOne();
             assertThat(legacy.commit(key("2.0outbox"))).isEqualTo(CommitOutcome.done());
+        }
+
+        @Test
+        void heldMessageTakesTwoStatementsAndACommit() {
+            OutboxStore store = stores.all().get(0);
+            BranchKey branch = key("1.0outbox2");
+            rows.hold(store, message(id), branch, TIMEOUT);
+            requests.clear();
+
+            rows.hold(store, message(id + "-second"), branch, TIMEOUT);
+
+            assertThat(requests).containsExactly("createStatement", "prepareStatement", "commit");
+            rows.rollback(branch);
+        }
+
+        @Test
+        void relayDeletesPublishedMessagesWithOneStatement() throws SQLException {
+            OutboxStore store = stores.all().get(0);
+            store.insert(List.of(new Message(id, id, "orders", null, 0, "{}", null)));
+
+            var unused = store.withChannelLock(id, queue -> {
+                RelayQueue.Page page = queue.next(10, new RelayQueue.Exclusions(Set.of(), Set.of()));
+                requests.clear();
+                queue.settle(page.entries(), Map.of());
+                return assertThat(requests).containsExactly("createStatement");
+            });
+
+            assertThat(timesCommitted(id)).isZero();
         }
 
         @Test
@@ -191,6 +230,23 @@ class HeldRowsIT {
         pool.setConnectionInitSql(initSql);
         new ResourceDatabasePopulator(new ClassPathResource("db/" + fence + "/V1__concordat_fence.sql")).execute(pool);
         return pool;
+    }
+
+    /** Records the calls on connections that each lead to a round trip. */
+    private static DataSource recording(DataSource pool, List<String> requests) {
+        return new DelegatingDataSource(pool) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                ProxyFactory proxy =
+                        new ProxyFactory(Connection.class, new SingletonTargetSource(super.getConnection()));
+                proxy.addAdvice((MethodBeforeAdvice) (method, arguments, target) -> {
+                    if (method.getName().matches(".*Statement|commit")) {
+                        requests.add(method.getName());
+                    }
+                });
+                return (Connection) proxy.getProxy();
+            }
+        };
     }
 
     private static Message message(String id) {
