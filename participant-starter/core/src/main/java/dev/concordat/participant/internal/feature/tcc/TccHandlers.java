@@ -15,6 +15,9 @@ import org.springframework.util.function.SingletonSupplier;
 /** Calls confirm and cancel methods by their recorded name, and publishes the results. Thread-safe. */
 final class TccHandlers {
 
+    /** As much as the record and the coordinators store. */
+    private static final int MAX_ERROR_LENGTH = 500;
+
     private static final Logger LOG = LoggerFactory.getLogger(TccHandlers.class);
 
     private final ApplicationContext context;
@@ -86,6 +89,12 @@ final class TccHandlers {
     String recordFailure(String name, boolean confirm, Throwable failure) {
         String handler = confirm ? "confirm" : "cancel";
         failureListeners.forEach(listener -> listener.onFailure(name, handler, failure));
-        return (handler + " of '" + name + "' failed: " + failure).replaceAll("\\p{Cntrl}+", " ");
+        return describe(handler, name, failure);
+    }
+
+    /** The text stays on the heap for each failing branch, and an exception may quote a whole response. */
+    static String describe(String handler, String name, Throwable failure) {
+        String text = (handler + " of '" + name + "' failed: " + failure).replaceAll("\\p{Cntrl}+", " ");
+        return text.substring(0, Math.min(text.length(), MAX_ERROR_LENGTH));
     }
 }

@@ -30,6 +30,16 @@ class TccBackOffTest {
     }
 
     @Test
+    void keepsOnlyTheStartOfALongError() {
+        backOff.recordFailure(
+                BRANCH, TccHandlers.describe("confirm", "pay", new IllegalStateException("x".repeat(9_999))));
+
+        assertThat(backOff.pauseReason(BRANCH).orElseThrow())
+                .startsWith("confirm of 'pay' failed")
+                .hasSize(500);
+    }
+
+    @Test
     void reportsOnlyChangedErrorsAsNew() {
         assertThat(backOff.recordFailure(BRANCH, "down")).isTrue();
         assertThat(backOff.recordFailure(BRANCH, "down")).isFalse();
