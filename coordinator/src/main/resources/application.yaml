@@ -99,3 +99,5 @@ logging:
     org.apache.ratis.grpc.server.GrpcLogAppender: error
     # Warns at each reconnection to a node that is unreachable.
     org.apache.ratis.grpc.GrpcUtil: error
+    # Logs several stack traces a second while a node has no DNS record, as a stopped container or pod has none.
+    org.apache.ratis.thirdparty.io.grpc.internal.ManagedChannelImpl: error
