@@ -59,7 +59,7 @@ class ValidatorsTest {
         }
         Matcher guide = OVERLAY.matcher(Files.readString(ROOT.resolve("docs/operating/deployment.md")));
         assertThat(guide.find()).isTrue();
-        Path overlay = Files.createDirectories(copy.resolve("shop/overlay"));
+        Path overlay = Files.createDirectories(copy.resolve("overlay"));
         Files.writeString(overlay.resolve("kustomization.yaml"), guide.group(1));
         for (String secret : List.of("tokens", "tokens.env")) {
             Files.copy(base.resolve(secret), overlay.resolve(secret));
