@@ -49,8 +49,11 @@ final class SnapshotTransaction {
     /** Libraries such as Spring Session keep their own transactions, but the application's REQUIRES_NEW reads the snapshot. */
     private @Nullable BranchScope currentRead() throws SQLException {
         BranchScope scope = SnapshotGuard.currentRead().orElse(null);
-        boolean independent = scope != null
-                && importedFor == null
+        if (scope == null) {
+            return null;
+        }
+        access.expectRejection();
+        boolean independent = importedFor == null
                 && (access.physical().getAutoCommit() || access.isIndependent())
                 && independentPackages.isCaller();
         return independent ? null : scope;

@@ -9,7 +9,7 @@ import java.sql.SQLException;
 /** What the wrapper of a {@link DataSourceDecorator} can do with an {@link EnlistingConnection} beyond JDBC. Not thread-safe. */
 public final class ConnectionAccess {
 
-    private final SessionGuard guard;
+    private final TargetConnection target;
     private final Dialects dialects;
     private final IndependentTransactionDetector detector;
     private final StatementRouter router;
@@ -24,8 +24,11 @@ public final class ConnectionAccess {
     }
 
     ConnectionAccess(
-            SessionGuard guard, Dialects dialects, IndependentTransactionDetector detector, StatementRouter router) {
-        this.guard = guard;
+            TargetConnection target,
+            Dialects dialects,
+            IndependentTransactionDetector detector,
+            StatementRouter router) {
+        this.target = target;
         this.dialects = dialects;
         this.detector = detector;
         this.router = router;
@@ -33,7 +36,7 @@ public final class ConnectionAccess {
 
     /** Returns the connection that is behind the wrapper now. The starter does not see its statements. */
     public Connection physical() {
-        return guard.connection();
+        return target.current();
     }
 
     public Dialect dialect() throws SQLException {
@@ -42,7 +45,7 @@ public final class ConnectionAccess {
 
     /** Returns the state of the session's transaction. Fetches a lazy connection. */
     public DriverView.State state() throws SQLException {
-        return guard.driver().state();
+        return target.driver().state();
     }
 
     /** Whether a local transaction that begins now commits independently of the global one. */
@@ -53,6 +56,11 @@ public final class ConnectionAccess {
     /** Whether a commit would end work that belongs to no branch. Fetches no lazy connection. */
     public boolean hasUnenlistedTransaction() throws SQLException {
         return router.hasUnenlistedTransaction();
+    }
+
+    /** See {@link ConnectionCloser#expectRejection}. */
+    public void expectRejection() {
+        target.closer().expectRejection();
     }
 
     /** Runs the preparation instead of {@link StatementPlan}, unless the connection has a branch open. Must not be nested. */

@@ -64,7 +64,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
         this.transaction = new ConnectionTransaction(enlistment, guard, target, unenlisted);
         this.router = new StatementRouter(enlistment, transaction, guard, target, unenlisted, detector);
         this.interceptor = new StatementInterceptor(transaction, guard, unenlisted, router, target);
-        this.access = new ConnectionAccess(guard, enlistment.dialects(), detector, router);
+        this.access = new ConnectionAccess(target, enlistment.dialects(), detector, router);
     }
 
     private boolean isEnlisted() {
