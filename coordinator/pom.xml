@@ -302,8 +302,9 @@
           <include>verification/*.txt</include>
           <include>verification/*/README.md</include>
           <include>verification/*/src/*/java/**/package-info.java</include>
-          <include>verification/features/src/test/java/**/FileResource.java</include>
-          <include>verification/soak/src/test/java/**/SoakIT.java</include>
+          <include>verification/*/*/src/*/java/**/package-info.java</include>
+          <include>verification/system/features/src/test/java/**/FileResource.java</include>
+          <include>verification/system/e2e/src/test/java/**/SoakIT.java</include>
         </includes>
         <targetPath>concordat-docs/project</targetPath>
       </resource>

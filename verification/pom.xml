@@ -19,6 +19,28 @@
   </modules>
 
   <build>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-surefire-plugin</artifactId>
+          <configuration>
+            <systemPropertyVariables>
+              <test.repository>${maven.multiModuleProjectDirectory}</test.repository>
+            </systemPropertyVariables>
+          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <configuration>
+            <systemPropertyVariables>
+              <test.repository>${maven.multiModuleProjectDirectory}</test.repository>
+            </systemPropertyVariables>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
     <plugins>
       <!-- Formats the module lra, which has no parent and is built separately. -->
       <plugin>
@@ -29,7 +51,7 @@
             <includes combine.children="append">
               <include>lra/src/*/java/**/*.java</include>
               <!-- These have another parent. -->
-              <include>boot-*/src/*/java/**/*.java</include>
+              <include>boot/*/src/*/java/**/*.java</include>
             </includes>
           </java>
         </configuration>
@@ -42,34 +64,36 @@
       <id>all-modules</id>
       <activation><activeByDefault>true</activeByDefault></activation>
       <modules>
-        <module>stack</module>
-        <module>apps</module>
-        <module>boot</module>
-        <module>boot-3.5</module>
-        <module>boot-4.0</module>
-        <module>boot-4.2</module>
-        <module>containers/boot-3.5</module>
-        <module>containers/boot-4.2</module>
-        <!-- The longest modules come first. -->
-        <module>faults</module>
-        <module>features</module>
-        <module>chaos</module>
-        <module>services</module>
-        <module>messaging</module>
-        <module>rocketmq/boot-3.5</module>
-        <module>rocketmq</module>
-        <module>e2e</module>
-        <module>pools</module>
+        <module>system</module>
+        <module>system/stack</module>
+        <module>system/apps</module>
         <module>libraries</module>
-        <module>soak</module>
-        <module>discovery</module>
-        <module>kit</module>
+        <module>boot</module>
+        <module>boot/3.5</module>
+        <module>boot/4.0</module>
+        <module>boot/4.2</module>
+        <module>boot/containers-3.5</module>
+        <module>boot/containers-4.2</module>
+        <!-- The longest modules come first. -->
+        <module>system/faults</module>
+        <module>system/features</module>
+        <module>chaos</module>
+        <module>libraries/services</module>
+        <module>libraries/messaging</module>
+        <module>libraries/rocketmq/boot-3.5</module>
+        <module>libraries/rocketmq</module>
+        <module>system/e2e</module>
+        <module>libraries/pools</module>
+        <module>libraries/infrastructure</module>
+        <module>libraries/discovery</module>
+        <module>system/kit</module>
       </modules>
     </profile>
     <profile>
       <id>benchmark</id>
       <modules>
-        <module>stack</module>
+        <module>system</module>
+        <module>system/stack</module>
         <module>benchmark/seata-server</module>
         <module>benchmark</module>
         <module>benchmark/width</module>

@@ -21,7 +21,7 @@
   <scm><url/></scm>
   <properties>
     <java.version>17</java.version>
-    <!-- The tests are in verification/boot-3.5; -Dtest= must not fail here. -->
+    <!-- The tests are in verification/boot/3.5; -Dtest= must not fail here. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>
   <dependencies>

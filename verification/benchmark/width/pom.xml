@@ -116,7 +116,6 @@
           <systemPropertyVariables>
             <!-- An AOT cache takes longer to create than it would save. -->
             <quick.start>false</quick.start>
-            <test.repository>${maven.multiModuleProjectDirectory}</test.repository>
           </systemPropertyVariables>
         </configuration>
       </plugin>

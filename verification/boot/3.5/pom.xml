@@ -6,7 +6,6 @@
     <groupId>dev.concordat</groupId>
     <artifactId>concordat-verification-boot</artifactId>
     <version>0.12.0</version>
-    <relativePath>../boot</relativePath>
   </parent>
   <artifactId>concordat-verification-boot35</artifactId>
   <name>Concordat :: verification :: Spring Boot 3.5</name>

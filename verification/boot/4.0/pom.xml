@@ -6,7 +6,6 @@
     <groupId>dev.concordat</groupId>
     <artifactId>concordat-verification-boot</artifactId>
     <version>0.12.0</version>
-    <relativePath>../boot</relativePath>
   </parent>
   <artifactId>concordat-verification-boot40</artifactId>
   <name>Concordat :: verification :: Spring Boot 4.0</name>

@@ -4,11 +4,11 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>dev.concordat</groupId>
-    <artifactId>concordat-verification</artifactId>
+    <artifactId>concordat-verification-libraries</artifactId>
     <version>0.12.0</version>
   </parent>
-  <artifactId>concordat-verification-libraries</artifactId>
-  <name>Concordat :: verification :: libraries</name>
+  <artifactId>concordat-verification-infrastructure</artifactId>
+  <name>Concordat :: verification :: infrastructure</name>
   <description>Tests the starter with job, audit, retry and infrastructure libraries</description>
 
   <properties>
@@ -179,13 +179,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>dev.concordat</groupId>
-    <artifactId>concordat-verification</artifactId>
+    <artifactId>concordat-verification-libraries</artifactId>
     <version>0.12.0</version>
   </parent>
   <artifactId>concordat-verification-pools</artifactId>
@@ -120,13 +120,4 @@
       <version>1.11.1</version>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-      </plugin>
-    </plugins>
-  </build>
 </project>

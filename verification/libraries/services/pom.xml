@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>dev.concordat</groupId>
-    <artifactId>concordat-verification</artifactId>
+    <artifactId>concordat-verification-libraries</artifactId>
     <version>0.12.0</version>
   </parent>
   <artifactId>concordat-verification-services</artifactId>

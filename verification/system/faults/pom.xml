@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>dev.concordat</groupId>
-    <artifactId>concordat-verification</artifactId>
+    <artifactId>concordat-verification-system</artifactId>
     <version>0.12.0</version>
   </parent>
   <artifactId>concordat-verification-faults</artifactId>
@@ -76,10 +76,6 @@
         <configuration>
           <!-- The JVM reads the name of the hosts file once, so it has to be on the command line. -->
           <argLine>${test.jvm} ${it.jvm} "-Djdk.net.hosts.file=${project.basedir}/../apps/src/main/resources/hosts"</argLine>
-          <systemPropertyVariables>
-            <test.repository>${maven.multiModuleProjectDirectory}</test.repository>
-            <training.skip>${training.skip}</training.skip>
-          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>

@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>dev.concordat</groupId>
-    <artifactId>concordat-verification</artifactId>
+    <artifactId>concordat-verification-system</artifactId>
     <version>0.12.0</version>
   </parent>
   <artifactId>concordat-verification-features</artifactId>
@@ -153,8 +153,6 @@
           <systemPropertyVariables>
             <maven.home>${maven.home}</maven.home>
             <maven.repo.local>${settings.localRepository}</maven.repo.local>
-            <test.repository>${maven.multiModuleProjectDirectory}</test.repository>
-            <training.skip>${training.skip}</training.skip>
           </systemPropertyVariables>
         </configuration>
       </plugin>

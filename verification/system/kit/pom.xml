@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>dev.concordat</groupId>
-    <artifactId>concordat-verification</artifactId>
+    <artifactId>concordat-verification-system</artifactId>
     <version>0.12.0</version>
   </parent>
   <artifactId>concordat-verification-kit</artifactId>
@@ -67,13 +67,4 @@
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -31,7 +31,7 @@ public final class Linkage {
     private static final Pattern DESCRIPTOR = Pattern.compile("L(\\w+(?:/[\\w$]+)+)[;<]");
 
     /**
-     * The classes for libraries that no module {@code boot-*} has. Spring Cloud Stream would configure itself in every test, and
+     * The classes for libraries that no module in {@code boot} has. Spring Cloud Stream would configure itself in every test, and
      * the application chooses the versions of the pools other than HikariCP.
      */
     private static final List<String> ALWAYS_UNUSED = List.of(

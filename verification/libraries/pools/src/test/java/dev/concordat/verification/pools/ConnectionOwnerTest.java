@@ -71,7 +71,7 @@ class ConnectionOwnerTest {
     void onlyKnownClassesContainSqlThatChangesASession() throws IOException {
         Set<String> found = new TreeSet<>();
         for (String module : Set.of("core", "outbox")) {
-            try (Stream<Path> files = Files.walk(Path.of("../../participant-starter", module, "src/main/java"))) {
+            try (Stream<Path> files = Files.walk(Path.of("../../../participant-starter", module, "src/main/java"))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     if (SESSION_SQL.matcher(Files.readString(file)).find()) {
                         found.add(file.getFileName().toString().replace(".java", ""));

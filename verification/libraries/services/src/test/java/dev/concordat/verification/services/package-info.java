@@ -52,7 +52,7 @@
  * options that replay it. This runs 2,000 scripts, from a random seed or from {@code -Dscripts.seed}:
  *
  * <pre>
- * mvn -pl verification/services -am -Dtest=none -Dit.test=MonolithComparisonIT -Dscripts.services=20 -Dscripts.count=100 verify
+ * mvn -pl verification/libraries/services -am -Dtest=none -Dit.test=MonolithComparisonIT -Dscripts.services=20 -Dscripts.count=100 verify
  * </pre>
  */
 package dev.concordat.verification.services;

@@ -91,7 +91,7 @@ class ApprovalKillsIT {
                         "--spring.http.clients.read-timeout=20s",
                         "--transfer.banks.bank-a=" + proxy(ports.bankA()),
                         "--transfer.banks.bank-b=" + proxy(ports.bankB())));
-        Path repository = Path.of(System.getProperty("test.repository", "../.."));
+        Path repository = Path.of(System.getProperty("test.repository", "../../.."));
         stack = Stack.prepare(new StackPlan(repository, Path.of("target/approval-logs"), ports, extra));
         stack.processes().forEach(JavaProcess::start);
         stack.processes().forEach(JavaProcess::awaitReady);

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsistentBackupIT {
 
     private static final Path REPOSITORY =
-            Path.of(System.getProperty("test.repository", "../..")).toAbsolutePath();
+            Path.of(System.getProperty("test.repository", "../../..")).toAbsolutePath();
     private static final List<String> DATABASES = List.of("bank_a", "bank_b", "transfer");
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final int CLIENTS = 3;

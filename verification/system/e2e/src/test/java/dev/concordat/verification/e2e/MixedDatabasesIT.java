@@ -37,7 +37,7 @@ class MixedDatabasesIT {
 
     @BeforeAll
     static void start() {
-        Path repository = Path.of(System.getProperty("test.repository", "../.."));
+        Path repository = Path.of(System.getProperty("test.repository", "../../.."));
         StackPlan plan =
                 new StackPlan(repository, Path.of("target/mixed-logs"), StackPorts.free(1), EffectAudit.ENABLED);
         stack = Stack.prepare(plan, Set.of("bank-b", "transfer"));

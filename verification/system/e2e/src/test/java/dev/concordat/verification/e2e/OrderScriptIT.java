@@ -22,7 +22,7 @@ import tools.jackson.databind.json.JsonMapper;
 class OrderScriptIT {
 
     private static final Path SCRIPT =
-            Path.of(System.getProperty("test.repository", "../.."), "docs/examples/order.sh");
+            Path.of(System.getProperty("test.repository", "../../.."), "docs/examples/order.sh");
 
     private record Result(int exitCode, String output) {}
 

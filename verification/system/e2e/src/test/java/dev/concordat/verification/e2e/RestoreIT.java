@@ -48,7 +48,7 @@ class RestoreIT {
 
     @Test
     void transfersResumeAfterRestoreAndNewOnesDoNotStayPrepared() throws IOException {
-        Path repository = Path.of(System.getProperty("test.repository", "../.."));
+        Path repository = Path.of(System.getProperty("test.repository", "../../.."));
         // The services must not stop beginning transactions merely because max-silence has passed.
         List<String> longTimeout = List.of("--concordat.participant.max-silence=10m");
         StackPlan plan = new StackPlan(

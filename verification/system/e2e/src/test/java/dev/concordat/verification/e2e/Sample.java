@@ -75,7 +75,7 @@ final class Sample implements AutoCloseable {
                         "--concordat.coordinator.hedge-after=1m",
                         "--transfer.banks.bank-b=http://127.0.0.1:" + bankB,
                         "--transfer.timeout=" + TRANSFER_TIMEOUT));
-        Path repository = Path.of(System.getProperty("test.repository", "../.."));
+        Path repository = Path.of(System.getProperty("test.repository", "../../.."));
         StackPlan plan = new StackPlan(repository, Path.of("target/e2e-logs"), StackPorts.free(3), extra);
         Stack stack = Stack.prepare(plan);
         try {

@@ -34,7 +34,7 @@ record Settings(Path repository, Path output, Duration duration, double rate, St
         return new Settings(
                 repository,
                 Files.createDirectories(repository.resolve(
-                        "verification/soak/target/soak-" + Instant.now().getEpochSecond())),
+                        "verification/system/e2e/target/soak-" + Instant.now().getEpochSecond())),
                 Duration.ofMinutes(Long.parseLong(System.getProperty("soak.minutes", "60"))),
                 Double.parseDouble(System.getProperty("soak.rate", "2")),
                 System.getProperty("soak.key-retention", RETENTION));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * Runs all features with retentions of seconds while processes restart. It runs only if its tag or name is selected.
  *
  * <pre>
- * mvn -Dskip.unit.tests -Dit.test=SoakIT -pl verification/soak -am verify -Dsoak.minutes=60 -Dsoak.rate=2
+ * mvn -Dskip.unit.tests -Dit.test=SoakIT -pl verification/system/e2e -am verify -Dsoak.minutes=60 -Dsoak.rate=2
  * </pre>
  *
  * <p>{@code SoakIT} runs a {@link Deployment}: the sample, and two services with the features that it lacks. They have
@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
  * </ul>
  *
  * <p>It misses heap growth below 1 MB, and leaks that end with a leader's term. Runs much shorter than an hour may
- * report warm-up as growth. Samples, class histograms and logs are written to {@code verification/soak/target/soak-*}.
+ * report warm-up as growth. Samples, class histograms and logs are written to {@code verification/system/e2e/target/soak-*}.
  * With {@code -Dsoak.key-retention=off} the test must fail.
  */
 @Tag("campaign")

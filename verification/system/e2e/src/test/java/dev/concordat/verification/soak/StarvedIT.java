@@ -34,11 +34,11 @@ import tools.jackson.databind.json.JsonMapper;
  * only if its tag or name is selected, and needs the machine to itself.
  *
  * <pre>
- * mvn -Dskip.unit.tests -Dit.test=StarvedIT -pl verification/soak -am verify -Dstarved.minutes=20
+ * mvn -Dskip.unit.tests -Dit.test=StarvedIT -pl verification/system/e2e -am verify -Dstarved.minutes=20
  * </pre>
  *
  * <p>After each period without an election it starts more busy processes, and after each period with elections but
- * without a commit it ends some. Logs are written to {@code verification/soak/target/starved-*}.
+ * without a commit it ends some. Logs are written to {@code verification/system/e2e/target/starved-*}.
  */
 @Tag("campaign")
 class StarvedIT {
@@ -59,7 +59,7 @@ class StarvedIT {
     void noNodeHaltsAndTheAuditIsClean() throws Exception {
         Path repository = Path.of(System.getProperty("test.repository"));
         Path logs = Files.createDirectories(repository.resolve(
-                "verification/soak/target/starved-" + Instant.now().getEpochSecond()));
+                "verification/system/e2e/target/starved-" + Instant.now().getEpochSecond()));
         try (Stack stack = Stack.prepare(new StackPlan(repository, logs, StackPorts.free(3)))) {
             stack.startCoordinators();
             stack.startServices();

@@ -56,10 +56,10 @@ final class CounterServices implements AutoCloseable {
     /** Runs another application on Spring Boot 3.5, in the servlet container {@code jetty} or {@code undertow}. */
     static CounterServices inContainer(Class<?> application, String container) throws IOException {
         List<Path> entries = new ArrayList<>(List.of(Path.of("target/test-classes")));
-        readClassPath("../boot-3.5")
+        readClassPath("../../boot/3.5")
                 .filter(entry -> isUsed(entry) && !entry.toString().matches(".*(tomcat|actuator)[^/]*"))
                 .forEach(entries::add);
-        readClassPath("../containers/boot-3.5")
+        readClassPath("../../boot/containers-3.5")
                 .filter(entry -> !entry.toString().contains(container.equals("jetty") ? "undertow" : "eclipse/jetty"))
                 .forEach(entries::add);
         return new CounterServices(application, entries);

@@ -29,7 +29,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 class OnlineMigrationsIT {
 
     private static final Path CHECKLIST =
-            Path.of(System.getProperty("test.repository", "../.."), "docs/start/differences.md");
+            Path.of(System.getProperty("test.repository", "../../.."), "docs/start/differences.md");
     private static final String ALTER_ITEM = "alter table item add column note text;";
     private static final String ALTER_ENTRY = "alter table entry add column note text;";
 

@@ -18,7 +18,7 @@ class TenantsPageTest {
             sources.append(
                     Files.readString(Path.of("src/test/java", example.getName().replace('.', '/') + ".java")));
         }
-        String page = Files.readString(Path.of("../../docs/using/data-sources.md"));
+        String page = Files.readString(Path.of("../../../docs/using/data-sources.md"));
 
         assertThat(Pattern.compile("(?s)```java\n(.*?)```")
                         .matcher(page)

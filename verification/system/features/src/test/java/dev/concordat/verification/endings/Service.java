@@ -66,7 +66,7 @@ record Service(JavaProcess process, Database database, StatusProxy proxy) implem
         String application = EndingsApplication.class.getPackageName().replace('.', '/');
         FileSystemUtils.copyRecursively(Path.of("target/test-classes", application), classes.resolve(application));
         List<Path> classPath = new ArrayList<>(List.of(classes));
-        Stream.of(Files.readString(Path.of("../boot-" + boot, "target/classpath.txt"))
+        Stream.of(Files.readString(Path.of("../../boot/" + boot, "target/classpath.txt"))
                         .strip()
                         .split(File.pathSeparator))
                 .map(Path::of)

@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 class ConfigurationPageTest {
 
-    private static final Path REPOSITORY = Path.of(System.getProperty("test.repository", "../.."));
+    private static final Path REPOSITORY = Path.of(System.getProperty("test.repository", "../../.."));
     private static final Path PAGE = REPOSITORY.resolve("docs/reference/configuration.md");
     private static final String METADATA = "target/classes/META-INF/spring-configuration-metadata.json";
     private static final Pattern TABLE =

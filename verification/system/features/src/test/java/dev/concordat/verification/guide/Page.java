@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 record Page(String text) {
 
     private static final Path DOCS =
-            Path.of(System.getProperty("test.repository", "../..")).resolve("docs");
+            Path.of(System.getProperty("test.repository", "../../..")).resolve("docs");
 
     static Page of(String name) {
         try {

@@ -152,7 +152,7 @@ class DeadlockClustersIT {
 
     private static List<JavaProcess> threeNodes(Path data, ProcessReaper leash) {
         Path logs = Path.of("target/site-logs");
-        Path repository = Path.of(System.getProperty("test.repository", "../.."));
+        Path repository = Path.of(System.getProperty("test.repository", "../../.."));
         Commands commands = new Commands(new StackPlan(repository, logs, StackPorts.free(3)), data, UnpackedJar::of);
         List<JavaProcess> nodes = IntStream.range(0, 3)
                 .mapToObj(index ->

@@ -77,7 +77,7 @@ final class KillTestBed implements TestBed, AutoCloseable {
         this.leash = ProcessReaper.start(data);
         Commands commands = new Commands(
                 new StackPlan(
-                        Path.of(System.getProperty("test.repository", "../..")),
+                        Path.of(System.getProperty("test.repository", "../../..")),
                         LOGS,
                         StackPorts.free(COORDINATORS),
                         coordinatorArguments()),

@@ -118,7 +118,7 @@ class ProbeIT {
                         SHRINKING_TRIALS)
                 .smallest(first.plan());
         text.append(
-                        "\n\nThe first of them, again: mvn -Pslow -Dskip.unit.tests -pl verification/features -am verify -Dit.test=ProbeIT#rowsOf*")
+                        "\n\nThe first of them, again: mvn -Pslow -Dskip.unit.tests -pl verification/system/features -am verify -Dit.test=ProbeIT#rowsOf*")
                 .append(planOptions.isMixed() ? " -Dprobe.repertoire=mixed" : "")
                 .append(planOptions.isContextless() ? " -Dprobe.repertoire=contextless" : "")
                 .append(" -Dprobe.seed=")

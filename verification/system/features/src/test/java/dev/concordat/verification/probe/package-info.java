@@ -38,8 +38,8 @@
  * must have exactly the committed messages.
  *
  * <pre>
- * mvn -Pslow -Dskip.unit.tests -pl verification/features -am verify -Dit.test=ProbeIT -Dprobe.first=1 -Dtest.factor=50
- * mvn -Pslow -Dskip.unit.tests -pl verification/features -am verify -Dit.test=ProbeKillsIT -Dprobe.repertoire=mixed -Dprobe.kills.runs=2000 -Dprobe.kills=38
+ * mvn -Pslow -Dskip.unit.tests -pl verification/system/features -am verify -Dit.test=ProbeIT -Dprobe.first=1 -Dtest.factor=50
+ * mvn -Pslow -Dskip.unit.tests -pl verification/system/features -am verify -Dit.test=ProbeKillsIT -Dprobe.repertoire=mixed -Dprobe.kills.runs=2000 -Dprobe.kills=38
  * </pre>
  *
  * <p>With {@code -Dprobe.repertoire=tickets}, {@code ProbeKillsIT} drives a ticket shop with Spring Data JPA,
@@ -49,7 +49,7 @@
  * the shop's tables: each row must have the right state and tenant, and each balance must equal its postings.
  *
  * <pre>
- * mvn -Pslow -Dskip.unit.tests -pl verification/features -am verify -Dit.test=ProbeKillsIT -Dprobe.repertoire=tickets -Dprobe.kills.runs=1000 -Dprobe.kills=75
+ * mvn -Pslow -Dskip.unit.tests -pl verification/system/features -am verify -Dit.test=ProbeKillsIT -Dprobe.repertoire=tickets -Dprobe.kills.runs=1000 -Dprobe.kills=75
  * </pre>
  *
  * <p>{@code PlanGenerator} generates a plan, {@code Interpreter} runs it, and {@code Oracle} verifies the databases.

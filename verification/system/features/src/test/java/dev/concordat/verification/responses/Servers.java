@@ -81,7 +81,7 @@ final class Servers implements AutoCloseable {
         String application = ResponsesApplication.class.getPackageName().replace('.', '/');
         FileSystemUtils.copyRecursively(Path.of("target/test-classes", application), classes.resolve(application));
         List<Path> classPath = new ArrayList<>(List.of(classes));
-        for (String module : List.of("../boot-" + boot, "../containers/boot-" + boot)) {
+        for (String module : List.of("../../boot/" + boot, "../../boot/containers-" + boot)) {
             Stream.of(Files.readString(Path.of(module, "target/classpath.txt"))
                             .strip()
                             .split(File.pathSeparator))

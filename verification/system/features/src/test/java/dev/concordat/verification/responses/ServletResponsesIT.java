@@ -169,7 +169,7 @@ class ServletResponsesIT {
     }
 
     private static String replay(long seed) {
-        return "\n  Replay: mvn -Dskip.unit.tests -Dit.test=ServletResponsesIT -pl verification/features -am verify"
+        return "\n  Replay: mvn -Dskip.unit.tests -Dit.test=ServletResponsesIT -pl verification/system/features -am verify"
                 + " -Dresponses.seed=" + seed;
     }
 }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /** A built copy of an example. Without Node.js and npm the test is skipped, or fails if the environment has {@code CI_NODE=required}. */
 record NpmProject(Path directory) {
 
-    private static final Path DOCS = Path.of(System.getProperty("test.repository", "../.."), "docs");
+    private static final Path DOCS = Path.of(System.getProperty("test.repository", "../../.."), "docs");
 
     record Result(int code, String output) {}
 

@@ -53,7 +53,7 @@ enum BootLine {
     }
 
     private Path module() {
-        return Path.of("..", "boot-" + version);
+        return Path.of("../../boot", version);
     }
 
     private Stream<Path> libraries() throws IOException {

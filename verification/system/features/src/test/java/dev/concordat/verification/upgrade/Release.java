@@ -24,7 +24,7 @@ import org.springframework.core.io.support.PropertiesLoaderUtils;
  */
 record Release(Path directory) {
 
-    private static final Path REPOSITORY = Path.of(System.getProperty("test.repository", "../.."));
+    private static final Path REPOSITORY = Path.of(System.getProperty("test.repository", "../../.."));
     private static final Path LOG = Path.of("target/site-logs/release-build.log");
     private static final long LIMIT_MINUTES = 20;
 

@@ -34,7 +34,7 @@ final class TrainingRun {
     private static final String SKIP = "training.skip";
 
     /** The directory for the lock and for the logs, to which a failure message refers. */
-    private static final String WORK_DIRECTORY = "verification/stack/target/practice";
+    private static final String WORK_DIRECTORY = "verification/system/stack/target/practice";
 
     private static final int TRANSFERS = 200;
     private static final int ACCOUNTS = 50;

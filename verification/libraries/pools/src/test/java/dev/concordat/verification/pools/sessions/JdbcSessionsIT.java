@@ -93,6 +93,6 @@ class JdbcSessionsIT {
         return """
                 The program of seed %d behaves differently with the starter. Its shortest failing form is:
                 %s
-                Replay: mvn -pl verification/pools -am -Dtest=none -Dit.test=JdbcSessionsIT -Dsessions.seed=%d%s verify""".formatted(seed, description, seed, mysql.isEmpty() ? "" : " -Dtest.mysql=" + mysql);
+                Replay: mvn -pl verification/libraries/pools -am -Dtest=none -Dit.test=JdbcSessionsIT -Dsessions.seed=%d%s verify""".formatted(seed, description, seed, mysql.isEmpty() ? "" : " -Dtest.mysql=" + mysql);
     }
 }

@@ -21,7 +21,7 @@
  * and its driver. A failure prints the shortest program that shrinking finds, and the command that replays its seed:
  *
  * <pre>
- * mvn -pl verification/pools -am -Dtest=none -Dit.test=JdbcSessionsIT -Dsessions.seed=7 verify
+ * mvn -pl verification/libraries/pools -am -Dtest=none -Dit.test=JdbcSessionsIT -Dsessions.seed=7 verify
  * </pre>
  */
 @NullMarked
