@@ -47,7 +47,7 @@ final class MariaDb {
             return new MariaDb(configuration.getPort());
         } catch (IOException | ManagedProcessException | RuntimeException e) {
             throw new IllegalStateException(
-                    "MariaDB did not start: %s. On Linux x86-64 use -Pmariadb; elsewhere set TEST_MYSQL to an installation."
+                    "MariaDB did not start: %s. Unless this is Linux on x86-64, set TEST_MYSQL to an installation of it."
                             .formatted(ExceptionUtils.getRootCauseMessage(e)),
                     e);
         }
