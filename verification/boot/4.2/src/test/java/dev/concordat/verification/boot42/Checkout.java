@@ -51,7 +51,9 @@ class Checkout implements BindableService {
             case "async" -> {
                 var unused = CompletableFuture.runAsync(() -> buy(request, response), task -> new Thread(task).start());
             }
-            case "caught" -> catchThrowable(() -> buy(request, response));
+            case "caught" -> {
+                var unused = catchThrowable(() -> buy(request, response));
+            }
             default -> buy(request, response);
         }
     }

@@ -144,7 +144,8 @@ class ProbeKillsIT {
     private String report(KillSchedule schedule) {
         StringBuilder text = new StringBuilder(violations.size() + " plans went wrong, seeds "
                 + violations.stream().map(run -> run.plan().seed()).toList());
-        text.append("\n\nThe first of them, again: mvn -Pslow -Dskip.unit.tests -pl verification/system/features -am verify")
+        text.append(
+                        "\n\nThe first of them, again: mvn -Pslow -Dskip.unit.tests -pl verification/system/features -am verify")
                 .append(" -Dprobe.repertoire=" + System.getProperty(PlanOptions.PROPERTY, "whole"))
                 .append(PlanOptions.settingsOption())
                 .append(" -Dit.test=ProbeKillsIT -Dprobe.kills=%d -Dprobe.first=%d -Dprobe.kills.runs=%d\n"
