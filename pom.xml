@@ -25,13 +25,7 @@
   <modules>
     <module>protocol</module>
     <module>db-migrations</module>
-    <module>participant-starter/version-check</module>
-    <module>participant-starter/core</module>
-    <module>participant-starter/outbox</module>
-    <module>participant-starter/test</module>
     <module>participant-starter</module>
-    <module>participant-starter/boot3</module>
-    <module>participant-starter/bom</module>
     <module>coordinator</module>
     <module>sample-bank</module>
     <module>verification</module>
@@ -137,6 +131,36 @@
       <dependency>
         <groupId>dev.concordat</groupId>
         <artifactId>concordat-participant-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.concordat</groupId>
+        <artifactId>concordat-participant-jdbc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.concordat</groupId>
+        <artifactId>concordat-participant-features</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.concordat</groupId>
+        <artifactId>concordat-participant-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.concordat</groupId>
+        <artifactId>concordat-participant-rpc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.concordat</groupId>
+        <artifactId>concordat-participant-libraries</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.concordat</groupId>
+        <artifactId>concordat-participant-autoconfigure</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

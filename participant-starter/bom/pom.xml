@@ -30,6 +30,36 @@
       </dependency>
       <dependency>
         <groupId>dev.concordat</groupId>
+        <artifactId>concordat-participant-jdbc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.concordat</groupId>
+        <artifactId>concordat-participant-features</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.concordat</groupId>
+        <artifactId>concordat-participant-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.concordat</groupId>
+        <artifactId>concordat-participant-rpc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.concordat</groupId>
+        <artifactId>concordat-participant-libraries</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.concordat</groupId>
+        <artifactId>concordat-participant-autoconfigure</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.concordat</groupId>
         <artifactId>concordat-version-check</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -27,12 +27,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.concordat</groupId>
-      <artifactId>concordat-participant-core</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>dev.concordat</groupId>
-      <artifactId>concordat-outbox</artifactId>
+      <artifactId>concordat-participant-autoconfigure</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

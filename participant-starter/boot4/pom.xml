@@ -4,25 +4,20 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>dev.concordat</groupId>
-    <artifactId>concordat</artifactId>
+    <artifactId>concordat-participant</artifactId>
     <version>0.12.0</version>
   </parent>
   <artifactId>concordat-spring-boot-starter</artifactId>
-  <name>Concordat :: participant-starter</name>
+  <name>Concordat :: participant-starter :: boot4</name>
   <description>Makes a Spring Boot application a participant and an initiator of global transactions</description>
   <properties>
-    <java.version>17</java.version>
     <!-- Each fork has its own PostgreSQL and application contexts. -->
     <it.forks>2</it.forks>
   </properties>
   <dependencies>
     <dependency>
       <groupId>dev.concordat</groupId>
-      <artifactId>concordat-participant-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.concordat</groupId>
-      <artifactId>concordat-outbox</artifactId>
+      <artifactId>concordat-participant-autoconfigure</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.concordat</groupId>
@@ -135,7 +130,7 @@
     <dependency>
       <groupId>org.mybatis</groupId>
       <artifactId>mybatis</artifactId>
-      <version>3.5.20</version>
+      <version>${mybatis.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -235,11 +230,6 @@
       <artifactId>spring-boot-starter-data-jpa</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-test</artifactId>
-      <scope>test</scope>
-    </dependency>
     <!-- Embedded databases that applications use in tests, and schema migration tools. -->
     <dependency>
       <groupId>com.h2database</groupId>
@@ -319,11 +309,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>dev.concordat</groupId>
-      <artifactId>concordat-verification-support</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-pkitesting</artifactId>
       <scope>test</scope>
@@ -331,22 +316,14 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- Fixtures that the core's unit tests and the starter's integration tests share. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>add-test-source</goal>
-            </goals>
-            <configuration>
-              <sources>
-                <source>core/src/fixtures/java</source>
-              </sources>
-            </configuration>
-          </execution>
-        </executions>
+        <configuration>
+          <sources combine.children="append">
+            <source>../jdbc/src/fixtures/java</source>
+          </sources>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -17,7 +17,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.concordat</groupId>
-      <artifactId>concordat-participant-core</artifactId>
+      <artifactId>concordat-participant-autoconfigure</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.concordat</groupId>
@@ -52,11 +52,6 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-testcontainers</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.concordat</groupId>
-      <artifactId>concordat-outbox</artifactId>
       <scope>provided</scope>
     </dependency>
   </dependencies>

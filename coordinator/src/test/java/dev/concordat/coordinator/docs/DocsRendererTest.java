@@ -21,7 +21,7 @@ import org.springframework.core.io.Resource;
 /** Checks that every problem type is documented, and how pages are rendered. */
 class DocsRendererTest {
 
-    private static final Path STARTER = Path.of("..", "participant-starter", "core", "src", "main", "java");
+    private static final Path STARTER = Path.of("..", "participant-starter");
     private static final Pattern PROBLEM_OF_A_SERVICE = Pattern.compile("new Problem\\(\\s*[^,]+,\\s*\"([a-z-]+)\"");
 
     private final DocsRenderer docsRenderer = new DocsRenderer(ManualFiles.fromClasspath());
@@ -42,8 +42,13 @@ class DocsRendererTest {
     @Test
     void everyProblemOfAServiceIsExplained() throws IOException {
         List<String> slugs = new ArrayList<>();
-        for (Path file : filesIn(STARTER, ".java")) {
-            PROBLEM_OF_A_SERVICE.matcher(Files.readString(file)).results().forEach(found -> slugs.add(found.group(1)));
+        for (String module : List.of("core", "http", "rpc")) {
+            for (Path file : filesIn(STARTER.resolve(module).resolve("src/main/java"), ".java")) {
+                PROBLEM_OF_A_SERVICE
+                        .matcher(Files.readString(file))
+                        .results()
+                        .forEach(found -> slugs.add(found.group(1)));
+            }
         }
         assertThat(slugs).contains("branch-refused", "held-elsewhere", "reactive-server");
         assertThat(slugs)

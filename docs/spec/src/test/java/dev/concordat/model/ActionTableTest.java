@@ -53,7 +53,11 @@ class ActionTableTest {
 
     private static boolean declares(String type, String method) throws IOException {
         Pattern declaration = Pattern.compile("(?m)^ {4}[\\w<>\\[\\], .?@]*[\\w>\\]] " + method + "\\(");
-        for (String module : List.of("coordinator", "participant-starter/core")) {
+        for (String module : List.of(
+                "coordinator",
+                "participant-starter/core",
+                "participant-starter/jdbc",
+                "participant-starter/features")) {
             Path sources = ROOT.resolve(Path.of(module, "src", "main", "java"));
             try (Stream<Path> files = Files.walk(sources)) {
                 List<Path> found =

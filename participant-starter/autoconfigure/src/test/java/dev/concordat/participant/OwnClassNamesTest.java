@@ -1,10 +1,8 @@
-package dev.concordat.verification.outbox;
+package dev.concordat.participant;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.outbox.OutboxHeaders;
-import dev.concordat.participant.GlobalTransactional;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,9 +23,10 @@ class OwnClassNamesTest {
     void everyNameOrPrefixInTheStarterAndTheOutboxMatchesAClass() throws IOException {
         List<String> classes = new ArrayList<>();
         Set<String> names = new TreeSet<>();
-        for (Class<?> module : List.of(GlobalTransactional.class, OutboxHeaders.class)) {
-            for (Resource file : classFilesBeside(module)) {
-                String path = file.getURL().toString();
+        for (Resource file :
+                new PathMatchingResourcePatternResolver().getResources("classpath*:dev/concordat/**/*.class")) {
+            String path = file.getURL().toString();
+            if (path.contains("/participant-starter/") && !path.contains("/test-classes/")) {
                 classes.add(path.substring(path.lastIndexOf("dev/concordat/")).replace('/', '.'));
                 NAME.matcher(file.getContentAsString(ISO_8859_1)).results().forEach(name -> names.add(name.group()));
             }
@@ -38,12 +37,5 @@ class OwnClassNamesTest {
                 .filteredOn(name -> classes.stream().noneMatch(type -> type.startsWith(name)))
                 .as("names that match no class")
                 .isEmpty();
-    }
-
-    private static Resource[] classFilesBeside(Class<?> type) throws IOException {
-        String location =
-                type.getProtectionDomain().getCodeSource().getLocation().toString();
-        String root = location.endsWith(".jar") ? "jar:" + location + "!/" : location;
-        return new PathMatchingResourcePatternResolver().getResources(root + "dev/concordat/**/*.class");
     }
 }

@@ -8,7 +8,6 @@ import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
-import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.nio.file.Files;
@@ -20,6 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.springframework.core.io.Resource;
+import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -90,21 +91,21 @@ class ReleasedApiTest {
 
     /** Leaves out members that mention an internal type, which applications cannot use. */
     private static List<String> documentedSignatures() throws IOException {
-        Path classes = Path.of("target/classes");
-        try (Stream<Path> files = Files.walk(classes)) {
-            Stream<String> starter = files.map(file -> classes.relativize(file).toString())
-                    .filter(file -> file.endsWith(".class"))
-                    .map(file -> file.replace(File.separatorChar, '.').replaceFirst("\\.class$", ""));
-            return Stream.concat(starter, PROTOCOL.stream())
-                    .filter(ReleasedApiTest::isApi)
-                    .map(name -> ClassUtils.resolveClassName(name, ReleasedApiTest.class.getClassLoader()))
-                    .filter(type -> Modifier.isPublic(type.getModifiers()))
-                    .flatMap(ApiSignatures::of)
-                    .filter(line -> OWN_TYPE.matcher(line).results().allMatch(type -> isApi(type.group())))
-                    .distinct()
-                    .sorted()
-                    .toList();
-        }
+        Stream<String> starter = Stream.of(new PathMatchingResourcePatternResolver()
+                        .getResources("classpath*:dev/concordat/participant/**/*.class"))
+                .map(Resource::getDescription)
+                .filter(file -> !file.contains("test-classes"))
+                .map(file -> file.substring(file.lastIndexOf("dev/concordat/"), file.lastIndexOf(".class"))
+                        .replace('/', '.'));
+        return Stream.concat(starter, PROTOCOL.stream())
+                .filter(ReleasedApiTest::isApi)
+                .map(name -> ClassUtils.resolveClassName(name, ReleasedApiTest.class.getClassLoader()))
+                .filter(type -> Modifier.isPublic(type.getModifiers()))
+                .flatMap(ApiSignatures::of)
+                .filter(line -> OWN_TYPE.matcher(line).results().allMatch(type -> isApi(type.group())))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     private static boolean isApi(String type) {

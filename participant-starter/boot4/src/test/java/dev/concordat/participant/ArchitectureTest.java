@@ -1,7 +1,6 @@
 package dev.concordat.participant;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -17,7 +16,6 @@ import com.tngtech.archunit.lang.ArchRule;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
-import java.time.Instant;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -29,7 +27,7 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 
-/** Checks the starter's packages against docs/internals/architecture.md. */
+/** Checks the rules of docs/internals/architecture.md that span the starter's modules. */
 @AnalyzeClasses(packages = ArchitectureTest.BASE, importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
 
@@ -99,9 +97,6 @@ class ArchitectureTest {
 
     private static final String INTERNAL = BASE + ".internal.";
     private static final String AUTOCONFIGURE = BASE + ".autoconfigure";
-    private static final String[] PURE = {
-        BASE + ".branch", INTERNAL + "transaction.branch", INTERNAL + "coordinator.request"
-    };
 
     @ArchTest
     static final ArchRule commandsAreNotNamedLikeQueries = noMethods()
@@ -167,67 +162,12 @@ class ArchitectureTest {
                     resideInAnyPackage(BASE + ".propagation", BASE + ".threads"));
 
     @ArchTest
-    static final ArchRule twoPhaseCommitDependsOnNoFeature = noClasses()
+    static final ArchRule callsAreIndependentOfJdbc = noClasses()
             .that()
-            .resideInAnyPackage(
-                    internal("transaction", "coordinator", "recovery", "jdbc", "support", "spring.annotation"))
-            .or()
-            .resideInAPackage(BASE + ".propagation")
+            .resideInAnyPackage(INTERNAL + "adapter.servlet", BASE + ".propagation")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(internal("feature"))
-            .because(
-                    "features attach through TransactionFeature, ScopeExtension, Completion, CutOrders and DataSourceDecorator");
-
-    @ArchTest
-    static final ArchRule protocolLogicUsesNoIoAndNoFramework = classes()
-            .that()
-            .resideInAnyPackage(PURE)
-            .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(Stream.concat(
-                            Stream.of(PURE),
-                            Stream.of(
-                                    "dev.concordat.protocol",
-                                    "dev.concordat.protocol.internal",
-                                    "java.lang..",
-                                    "java.time",
-                                    "java.util",
-                                    "java.util.concurrent",
-                                    "java.util.concurrent.atomic",
-                                    "java.util.function",
-                                    "java.util.random",
-                                    "java.util.regex",
-                                    "java.util.stream",
-                                    "org.jspecify.."))
-                    .toArray(String[]::new))
-            .because("the simulation runs it without a network or a database");
-
-    @ArchTest
-    static final ArchRule protocolLogicIsDeterministic = noClasses()
-            .that()
-            .resideInAnyPackage(PURE)
-            .should()
-            .callMethod(System.class, "currentTimeMillis")
-            .orShould()
-            .callMethod(System.class, "nanoTime")
-            .orShould()
-            .callMethod(Instant.class, "now")
-            .orShould()
-            .dependOnClassesThat()
-            .haveNameMatching("java\\.time\\.Clock|java\\.util\\.(Random|UUID|HashMap|HashSet)")
-            .because("the simulation must be able to replay a seed");
-
-    @ArchTest
-    static final ArchRule transactionHandlingIsIndependentOfJdbc = noClasses()
-            .that()
-            .resideInAnyPackage(internal(
-                    "transaction", "coordinator", "recovery", "spring.annotation", "spring.threads", "adapter.servlet"))
-            .or()
-            .resideInAnyPackage(BASE, BASE + ".propagation", BASE + ".spi")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("java.sql..", "javax.sql..", "org.springframework.jdbc..", INTERNAL + "jdbc..")
+            .resideInAnyPackage("java.sql..", "javax.sql..")
             .because("a resource need not be a database");
 
     @ArchTest

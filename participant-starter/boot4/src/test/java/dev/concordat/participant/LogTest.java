@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Checks that every log line is a fixed message with key-values, so that tools can find the line and its subject. */
 class LogTest {
 
-    private static final Path SOURCES = Path.of(".");
+    private static final Path SOURCES = Path.of("..");
     private static final String MAIN = Path.of("src", "main", "java").toString();
     private static final Pattern CALL =
             Pattern.compile("\\bLOG\\.(?:trace|debug|info|warn|error)\\((.*?)\\);\\R", Pattern.DOTALL);

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 @AnalyzeClasses(packages = JdbcArchitectureTest.JDBC, importOptions = ImportOption.DoNotIncludeTests.class)
 class JdbcArchitectureTest {
 
-    static final String JDBC = ArchitectureTest.BASE + ".internal.jdbc";
+    static final String JDBC = "dev.concordat.participant.internal.jdbc";
 
     @ArchTest
     static void classesOfAConnectionFormNoCycle(JavaClasses all) {

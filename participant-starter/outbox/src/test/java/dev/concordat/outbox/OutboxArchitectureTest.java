@@ -1,4 +1,4 @@
-package dev.concordat.verification.outbox;
+package dev.concordat.outbox;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 

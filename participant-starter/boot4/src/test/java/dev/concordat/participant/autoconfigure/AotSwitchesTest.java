@@ -78,8 +78,8 @@ class AotSwitchesTest {
     @Test
     void everyPropertyThatAConditionReadsIsCompared() throws IOException {
         List<String> keys = new ArrayList<>();
-        for (String module : List.of(".", "core", "boot3", "outbox")) {
-            try (Stream<Path> files = Files.walk(Path.of(module, "src/main/java"))) {
+        for (String module : List.of("autoconfigure", "boot3", "boot4")) {
+            try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     CONDITION
                             .matcher(Files.readString(file))

@@ -42,18 +42,12 @@ class DisabledTest {
 
     @Test
     void noLibraryLoadsTheStarterAsAService() throws IOException {
-        String core = NoDatabaseAutoConfiguration.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .getPath();
-
         Resource[] files = new PathMatchingResourcePatternResolver().getResources("classpath*:META-INF/s*/**");
 
         List<String> ours = new ArrayList<>();
         for (Resource file : files) {
             String url = file.getURL().toString();
-            if (url.contains(core) && file.isReadable()) {
+            if (url.contains("/participant-starter/") && file.isReadable()) {
                 ours.add(url.substring(url.lastIndexOf("META-INF/")));
             }
         }

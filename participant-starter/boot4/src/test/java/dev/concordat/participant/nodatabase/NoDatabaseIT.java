@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class NoDatabaseIT {
 
     private static final Pattern JARS =
-            Pattern.compile("(concordat-(protocol|db-migrations|participant-core|spring-boot-starter)"
+            Pattern.compile("(concordat-(protocol|db-migrations|outbox|participant-[a-z]+|spring-boot-starter)"
                     + "|spring-(core|beans|context|aop|expression|web|webmvc|jdbc|tx)"
                     + "|spring-boot(-(autoconfigure|jdbc|sql|transaction|persistence|webmvc|servlet|web-server|tomcat|restclient"
                     + "|http-client|http-converter|jackson))?|tomcat-embed-core|HikariCP|postgresql|jackson-(core|databind|annotations)"

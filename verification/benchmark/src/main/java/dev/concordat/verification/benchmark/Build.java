@@ -63,6 +63,6 @@ public record Build(Path tree) {
     private static boolean isRuntimeJar(Path file) {
         return file.toString()
                 .matches(
-                        ".*/concordat-(protocol|db-migrations|version-check|participant-core|spring-boot-starter)-[\\d.]+(-SNAPSHOT)?\\.jar");
+                        ".*/concordat-(protocol|db-migrations|version-check|outbox|participant-[a-z]+|spring-boot-starter)-[\\d.]+(-SNAPSHOT)?\\.jar");
     }
 }

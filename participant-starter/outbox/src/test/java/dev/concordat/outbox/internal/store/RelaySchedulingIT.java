@@ -173,7 +173,7 @@ class RelaySchedulingIT {
             jdbc.update("update concordat_outbox set attempts = 1 where id = ?", ids.get(1));
 
             discarded = CompletableFuture.supplyAsync(
-                    new OutboxStore(pool, "shop", false)::discard, Thread.ofPlatform()::start);
+                    new OutboxStore(pool, "shop", false)::discard, task -> new Thread(task).start());
 
             awaitRows(1);
             jdbc.update("update concordat_outbox set attempts = 1 where id = ?", ids.get(0));

@@ -30,6 +30,9 @@ class CrashPointLocationsTest {
     private static final List<Path> SOURCES = List.of(
             Path.of("../../coordinator/src/main/java"),
             Path.of("../../participant-starter/core/src/main/java"),
+            Path.of("../../participant-starter/jdbc/src/main/java"),
+            Path.of("../../participant-starter/features/src/main/java"),
+            Path.of("../../participant-starter/http/src/main/java"),
             Path.of("../../sample-bank/bank/src/main/java"),
             Path.of("../../sample-bank/transfer/src/main/java"));
 

@@ -70,7 +70,7 @@ class ConnectionOwnerTest {
     @Test
     void onlyKnownClassesContainSqlThatChangesASession() throws IOException {
         Set<String> found = new TreeSet<>();
-        for (String module : Set.of("core", "outbox")) {
+        for (String module : Set.of("core", "jdbc", "features", "libraries", "outbox")) {
             try (Stream<Path> files = Files.walk(Path.of("../../../participant-starter", module, "src/main/java"))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     if (SESSION_SQL.matcher(Files.readString(file)).find()) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.convert.DurationStyle;
 import tools.jackson.databind.JsonNode;
@@ -54,8 +55,20 @@ class ConfigurationPageTest {
         return "| property | default | what it is |\n|---|---|---|\n" + String.join("", rows.values());
     }
 
+    /** Returns the properties of the types in a package and its subpackages. */
+    private static List<JsonNode> properties(String owner) {
+        return Stream.of(
+                        "coordinator",
+                        "participant-starter/core",
+                        "participant-starter/outbox",
+                        "participant-starter/autoconfigure")
+                .flatMap(module -> metadata(module).stream())
+                .filter(property -> property.path("sourceType").asString("").startsWith(owner))
+                .toList();
+    }
+
     /** Reads the property metadata that the compiler generated for the module. */
-    private static List<JsonNode> properties(String module) {
+    private static List<JsonNode> metadata(String module) {
         try {
             return JsonMapper.shared()
                     .readTree(Files.readString(REPOSITORY.resolve(module).resolve(METADATA)))

@@ -18,7 +18,6 @@ import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.participant.testapp.StubCoordinator.Response;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.Vote;
-import jakarta.persistence.EntityManager;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -32,7 +31,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.mockito.ArgumentMatchers;
 import org.mockito.Mockito;
-import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -55,7 +53,6 @@ class CoordinatedTransactionTemplateTest {
     @AfterEach
     void stop() {
         TransactionSynchronizationManager.setActualTransactionActive(false);
-        TransactionSynchronizationManager.unbindResourceIfPossible("factory");
         coordinator.close();
     }
 
@@ -279,51 +276,6 @@ class CoordinatedTransactionTemplateTest {
                     return assertThatThrownBy(inside::get).hasCauseInstanceOf(StrayThreadException.class);
                 }))
                 .hasMessageContaining("aborted (stray-thread)");
-    }
-
-    /** Binds an EntityManager as a web request does, which shares it among all of its transactions. */
-    private static EntityManager entityManagerOfTheRequest() {
-        EntityManager entities = Mockito.mock();
-        Mockito.when(entities.isOpen()).thenReturn(true);
-        TransactionSynchronizationManager.bindResource("factory", new EntityManagerHolder(entities));
-        return entities;
-    }
-
-    @Test
-    void requestEntityManagerIsClearedWithoutACommit() {
-        EntityManager entities = entityManagerOfTheRequest();
-
-        assertThatThrownBy(() -> template.execute(options(Propagation.REQUIRED), transaction -> {
-                    prepare();
-                    throw new IllegalStateException("failed");
-                }))
-                .hasMessage("failed");
-        Mockito.verify(entities).clear();
-
-        coordinator.respondWith(request -> new Response(200, "{\"status\":\"aborting\",\"decision\":\"abort\"}"));
-        assertThatThrownBy(() -> template.execute(options(Propagation.REQUIRED), transaction -> {
-                    prepare();
-                    return "done";
-                }))
-                .isInstanceOf(GlobalTransactionAbortedException.class);
-        Mockito.verify(entities, Mockito.times(2)).clear();
-    }
-
-    @Test
-    void requestEntityManagerIsKeptAfterACommit() {
-        EntityManager entities = entityManagerOfTheRequest();
-
-        template.execute(options(Propagation.REQUIRED), transaction -> {
-            prepare();
-            return "done";
-        });
-        assertThatThrownBy(() -> template.execute(toleratingIoExceptions(), transaction -> {
-                    prepare();
-                    throw new IOException("checked");
-                }))
-                .hasMessage("checked");
-
-        Mockito.verify(entities, Mockito.never()).clear();
     }
 
     private static Optional<String> abortCause() {

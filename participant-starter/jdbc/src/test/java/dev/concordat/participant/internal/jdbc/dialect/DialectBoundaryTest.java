@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that a new database needs only a package of its own, in the starter and in the outbox. */
+/** Checks that a new database needs only a package of its own. */
 class DialectBoundaryTest {
 
     private static final Pattern DIALECT_PACKAGE = Pattern.compile("jdbc.(postgresql|mysql)\\b");
@@ -24,10 +24,10 @@ class DialectBoundaryTest {
     private static final Pattern LITERAL = Pattern.compile("(?s:\"\"\".*?\"\"\")|\"(?:[^\"\\\\\\n]++|\\\\.)*+\"");
 
     @ParameterizedTest
-    @ValueSource(strings = {"src/main/java", "../outbox/src/main/java"})
-    void onlyDialectsContainTheSqlOfAProductOrSwitchOnIt(Path sources) throws IOException {
+    @ValueSource(strings = {"core", "jdbc", "features", "http", "rpc", "libraries", "outbox", "autoconfigure"})
+    void onlyDialectsContainTheSqlOfAProductOrSwitchOnIt(String module) throws IOException {
         List<String> found = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(sources)) {
+        try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 if (!DIALECT_PACKAGE.matcher(file.toString()).find()) {
                     productCode(Files.readString(file)).forEach(code -> found.add(file.getFileName() + ": " + code));
