@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param properties the tags, keys, delay, RocketMQ's message id and the application's headers
  * @param queueHash the hash code that selects the queue; null for any queue
  */
-public record RocketMqEnvelope(
+record RocketMqEnvelope(
         String topic,
         int flag,
         Map<String, String> properties,

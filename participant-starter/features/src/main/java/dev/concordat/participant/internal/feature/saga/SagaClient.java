@@ -26,7 +26,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the requests that begin, extend, suspend, resume, abort and read a saga. Each of them may be repeated. Thread-safe. */
-public final class SagaClient {
+final class SagaClient {
 
     /** Long enough for an election. */
     private static final Duration BUDGET = Duration.ofSeconds(10);

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Takes cuts at the default cluster, while the gates of all other clusters are closed. Thread-safe. */
-public final class Cuts {
+final class Cuts {
 
     /** A gate may expire while the request for the cut is queued. */
     private static final int MAX_ATTEMPTS = 3;

@@ -10,7 +10,7 @@ import java.util.Optional;
  * Proves that a cut has each MySQL database on one server. Such a replica accepts writes and has its primary's id, so of two servers
  * neither is known to have the commits. PostgreSQL's standbys identify themselves.
  */
-public final class ServerCopies {
+final class ServerCopies {
 
     private ServerCopies() {}
 

@@ -18,7 +18,7 @@ import org.springframework.http.client.observation.ClientRequestObservationConte
  * Reports the failures of {@code RestClient} and {@code RestTemplate} calls that no interceptor can see, such as a body that
  * cannot be converted. It uses the call's observation. Thread-safe.
  */
-public final class CallFailures implements ObservationHandler<ClientRequestObservationContext> {
+final class CallFailures implements ObservationHandler<ClientRequestObservationContext> {
 
     /** The request attribute that holds a call's {@link ApplicationCall}. */
     public static final String ATTRIBUTE = CallFailures.class.getName();

@@ -12,7 +12,7 @@ import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.support.HttpRequestWrapper;
 
 /** The part of a request's interceptor chain that follows one interceptor. Spring has no API to inspect or extend it. */
-public final class InterceptorChain {
+final class InterceptorChain {
 
     private final List<ClientHttpRequestInterceptor> inner;
     private final ClientHttpRequestExecution end;

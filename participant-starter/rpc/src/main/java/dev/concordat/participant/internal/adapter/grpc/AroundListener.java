@@ -6,7 +6,7 @@ import io.grpc.ServerCall;
 import java.util.function.Consumer;
 
 /** Passes the callbacks in which a gRPC handler does its work to a function that runs them. */
-public class AroundListener<Q> extends SimpleForwardingServerCallListener<Q> {
+class AroundListener<Q> extends SimpleForwardingServerCallListener<Q> {
 
     private final Consumer<Runnable> around;
 

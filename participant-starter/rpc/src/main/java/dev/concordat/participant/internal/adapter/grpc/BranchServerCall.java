@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * handler and its tasks have returned, because a {@code @Transactional} handler calls {@code onCompleted()} before its
  * local transaction prepares. Thread-safe.
  */
-public final class BranchServerCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
+final class BranchServerCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     private static final Logger LOG = LoggerFactory.getLogger(BranchServerCall.class);
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * withheld until the transaction has committed and the handler has returned, and is otherwise replaced by an error. An error
  * status or a cancellation aborts the transaction. Thread-safe.
  */
-public final class EntryServerCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
+final class EntryServerCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     private record Result(Status status, Metadata trailers) {}
 
