@@ -57,7 +57,8 @@ class ActionTableTest {
                 "coordinator",
                 "participant-starter/core",
                 "participant-starter/jdbc",
-                "participant-starter/features")) {
+                "participant-starter/features",
+                "participant-starter/http")) {
             Path sources = ROOT.resolve(Path.of(module, "src", "main", "java"));
             try (Stream<Path> files = Files.walk(sources)) {
                 List<Path> found =
