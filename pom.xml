@@ -101,11 +101,8 @@
     <javac.lint>all,-processing,-serial,-classfile,-options,-requires-automatic,-path,-try</javac.lint>
     <javac.doclint>all,-missing</javac.doclint>
     <error-prone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:UnnamedVariable:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</error-prone>
-    <!-- A compiler argument without effect. Error Prone takes seconds per module even with all checks disabled. -->
-    <unchecked>-XDunchecked</unchecked>
-    <!-- Checking code takes three times as long as compiling it, so only -Pslow checks the tests. -->
-    <main.checks>${error-prone}</main.checks>
-    <test.checks>${unchecked}</test.checks>
+    <!-- Checking code takes three times as long as compiling it, so only -Pslow replaces this argument, which has no effect. -->
+    <checks>-XDunchecked</checks>
 
     <mutation.classes>dev.concordat.participant.*,dev.concordat.coordinator.dispatch.*,dev.concordat.coordinator.security.*,dev.concordat.coordinator.runtime.*</mutation.classes>
     <spring-boot.run.skip>true</spring-boot.run.skip>
@@ -279,6 +276,7 @@
               <arg>-Xdoclint:${javac.doclint}</arg>
               <arg>-Xdoclint/package:-dev.concordat.coordinator.log.wire</arg>
               <arg>-Werror</arg>
+              <arg>${checks}</arg>
               <!-- The compiler exits before C2 compilation would pay off; with only C1 it takes less than half the
                    time. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
@@ -318,24 +316,6 @@
               </path>
             </annotationProcessorPaths>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-compile</id>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>${main.checks}</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>${test.checks}</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -482,7 +462,6 @@
       <properties>
         <maven.test.skip>true</maven.test.skip>
         <spotless.check.skip>true</spotless.check.skip>
-        <main.checks>${unchecked}</main.checks>
         <javac.lint>none</javac.lint>
         <javac.doclint>none</javac.doclint>
         <maven.source.skip>true</maven.source.skip>
@@ -497,7 +476,6 @@
       <properties>
         <maven.test.skip>true</maven.test.skip>
         <spotless.check.skip>true</spotless.check.skip>
-        <main.checks>${unchecked}</main.checks>
       </properties>
       <build>
         <plugins>
@@ -515,13 +493,13 @@
         </plugins>
       </build>
     </profile>
-    <!-- mvn -Pslow verify: what CI runs. Adds the tests that are tagged slow, and Error Prone on all tests. -->
+    <!-- mvn -Pslow verify: what CI runs. Adds the tests that are tagged slow, Error Prone and NullAway. -->
     <profile>
       <id>slow</id>
       <properties>
         <unit.excluded>campaign</unit.excluded>
         <it.excluded>campaign</it.excluded>
-        <test.checks>${error-prone}</test.checks>
+        <checks>${error-prone}</checks>
         <training.skip>false</training.skip>
       </properties>
     </profile>
@@ -531,7 +509,6 @@
       <properties>
         <maven.test.skip>true</maven.test.skip>
         <spotless.check.skip>true</spotless.check.skip>
-        <main.checks>${unchecked}</main.checks>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>
@@ -541,18 +518,16 @@
       <properties>
         <maven.test.skip>true</maven.test.skip>
         <spotless.check.skip>true</spotless.check.skip>
-        <main.checks>${unchecked}</main.checks>
       </properties>
     </profile>
 
     <!-- The remaining profiles activate themselves, and come last to override the others. -->
-    <!-- A build without tests does not check the code either. -->
+    <!-- A build without tests does not check the format either. -->
     <profile>
       <id>without-tests</id>
       <activation><property><name>maven.test.skip</name></property></activation>
       <properties>
         <spotless.check.skip>true</spotless.check.skip>
-        <main.checks>${unchecked}</main.checks>
       </properties>
     </profile>
     <!-- A test that -Dgroups, -Dtest or -Dit.test selects runs whatever its other tags are. -->

@@ -39,6 +39,7 @@ import reactor.core.scheduler.Schedulers;
 /** Tests the rejection of work that has lost its transaction context or could leave the transaction, and what still works. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(60)
+@Tag("slow")
 class LostContextIT {
 
     private RunningMatrix matrix;
@@ -86,7 +87,6 @@ class LostContextIT {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("slow")
     void rejectsWritesAndCallsWithoutAnyOpenTransaction(Runner runner) {
         assertRejected(on(runner, () -> ledger.write("a")), "Ledger.write(");
         assertRejected(on(runner, () -> ledger.writeBare("b")), "Ledger.writeBare(");
@@ -97,7 +97,6 @@ class LostContextIT {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("slow")
     void abortLeavesNothingOfATaskWithoutTheContext(Runner runner) {
         assertThatThrownBy(() -> global.alone(() -> {
                     assertRejected(on(runner, () -> ledger.write("a")), "Ledger.write(");
@@ -227,7 +226,6 @@ class LostContextIT {
     }
 
     @Test
-    @Tag("slow")
     void knownThreadsMayWrite() throws Exception {
         call("request");
         around.async(() -> ledger.write("async")).join();
@@ -277,7 +275,6 @@ class LostContextIT {
     }
 
     @Test
-    @Tag("slow")
     void subscriptionParticipatesAndIsAwaited() {
         global.alone(() -> slowWrite("committed").subscribe());
         CountDownLatch done = new CountDownLatch(1);
@@ -292,7 +289,6 @@ class LostContextIT {
     }
 
     @Test
-    @Tag("slow")
     void subscriptionThatBypassesReactorsHookParticipatesAndIsAwaited() {
         Mono<String> assembledOutside = twoCalls();
         List<Runnable> subscriptions = List.of(
@@ -377,7 +373,6 @@ class LostContextIT {
     }
 
     @Test
-    @Tag("slow")
     void nextItemOfABatchDoesNotCountAsARetry() {
         assertThatThrownBy(() -> global.alone(() -> {
                     Runnable item = failingOnce();

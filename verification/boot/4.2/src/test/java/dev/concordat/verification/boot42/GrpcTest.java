@@ -98,6 +98,7 @@ import org.springframework.test.context.DynamicPropertySource;
 @ConcordatTest(stubbedCallees = false)
 @ExtendWith(OutputCaptureExtension.class)
 @DirtiesContext
+@Tag("slow")
 class GrpcTest {
 
     @AutoClose
@@ -209,7 +210,6 @@ class GrpcTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"error", "thrown", "rolled-back"})
-    @Tag("slow")
     void aFailedCallLeavesNothing(String item) {
         commit(() -> {
             assertFails(() -> call(channel, item));
@@ -233,7 +233,6 @@ class GrpcTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"plain", "async", "caught"})
-    @Tag("slow")
     void aHandlerThatBeginsATransactionRespondsAfterItsCommit(String item) {
         concordat.abortNextCommit();
         assertThatThrownBy(() -> buy(item)).hasMessageStartingWith("ABORTED");
@@ -263,7 +262,6 @@ class GrpcTest {
     }
 
     @Test
-    @Tag("slow")
     void aCanceledCallAbortsItsHandlersTransaction() throws InterruptedException {
         Future<String> response =
                 ClientCalls.futureUnaryCall(channel.newCall(Checkout.BUY, CallOptions.DEFAULT), "canceled");
@@ -286,7 +284,6 @@ class GrpcTest {
     }
 
     @Test
-    @Tag("slow")
     void transactionsThatUpdateOneRowAndCallAgainAllCommit() {
         jdbc.sql("insert into items values ('')").update();
         ExecutorService callers = Executors.newCachedThreadPool();
@@ -331,7 +328,6 @@ class GrpcTest {
     }
 
     @Test
-    @Tag("slow")
     void aChannelsRetryGetsItsOwnBranch() {
         Channel retrying = customized(builder -> builder.defaultServiceConfig(policy(
                 "retryPolicy",
@@ -351,7 +347,6 @@ class GrpcTest {
     }
 
     @Test
-    @Tag("slow")
     void aConversationFindsItsInstance() {
         int port = Ports.free();
         try (ConfigurableApplicationContext other = startInstance(port)) {
@@ -371,7 +366,6 @@ class GrpcTest {
     }
 
     @Test
-    @Tag("slow")
     void callsAndStreamsOfAConsistentReadSeeItsSnapshot() {
         Channel excluded = customized(builder -> builder.overrideAuthority("excluded.test"));
         List<String> counts = global.execute(SNAPSHOT, transaction -> {
@@ -473,7 +467,6 @@ class GrpcTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("slow")
     void anInProcessChannelPropagates(boolean direct) throws IOException {
         Channel inProcess = inProcess(server -> (direct ? server.directExecutor() : server).intercept(joining));
         concordat.abortNextCommit();
@@ -542,7 +535,6 @@ class GrpcTest {
     }
 
     @Test
-    @Tag("slow")
     void aTransactionMayNotSendOnAnEarlierStream() {
         Messages responses = new Messages();
         StreamObserver<String> requests = chat(channel, responses);
@@ -565,7 +557,6 @@ class GrpcTest {
     }
 
     @Test
-    @Tag("slow")
     void aStreamConfirmsTheSnapshotBeforeItsFirstMessage() throws IOException {
         String first =
                 global.execute(SNAPSHOT, transaction -> subscribe(channel).next());
@@ -579,7 +570,6 @@ class GrpcTest {
 
     /** On MySQL and MariaDB, a snapshot names the only instance that can read it. */
     @Test
-    @Tag("slow")
     void aConsistentReadFindsItsInstance() throws IOException {
         IncomingCalls holder = SingleInstance.calls(new ParticipantName("stock"));
         Channel holding = inProcess(server -> server.intercept(new GrpcServerPropagation(() -> Optional.of(holder))));

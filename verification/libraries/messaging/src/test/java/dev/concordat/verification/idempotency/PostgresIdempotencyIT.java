@@ -8,6 +8,7 @@ import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
 @Tag("postgresql")
+@Tag("slow")
 class PostgresIdempotencyIT extends IdempotencyCases {
 
     private static final Database DATABASE = PostgresServer.shared().createDatabase();

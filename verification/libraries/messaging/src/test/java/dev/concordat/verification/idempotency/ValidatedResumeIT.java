@@ -9,10 +9,12 @@ import dev.concordat.participant.SagaNotSuspendedException;
 import jakarta.validation.ConstraintViolationException;
 import java.time.Duration;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 
 /** Bean Validation rejects the argument of a {@code resume} method. */
+@Tag("slow")
 class ValidatedResumeIT extends KeyedShop {
 
     @Autowired

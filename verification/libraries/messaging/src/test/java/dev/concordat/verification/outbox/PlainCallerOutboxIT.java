@@ -12,6 +12,7 @@ import dev.concordat.test.PublishedMessage;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.amqp.rabbit.core.RabbitTemplate;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -35,6 +36,7 @@ import org.springframework.web.context.WebApplicationContext;
 @ConcordatTest(stubbedBrokers = true)
 @Import(PlainCallerOutboxIT.Messages.class)
 @DirtiesContext
+@Tag("slow")
 class PlainCallerOutboxIT {
 
     private static final Database DATABASE = PostgresServer.shared().createDatabase();

@@ -13,6 +13,7 @@ import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.amqp.rabbit.core.RabbitTemplate;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -30,6 +31,7 @@ import org.springframework.transaction.event.TransactionalEventListener;
 @ConcordatTest(stubbedBrokers = true)
 @Import(SingleTransactionIT.Listeners.class)
 @DirtiesContext
+@Tag("slow")
 class SingleTransactionIT {
 
     private static final Database DATABASE = PostgresServer.shared().createDatabase();

@@ -15,6 +15,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.util.ClassUtils;
 
 /** Tests the starter's check of its coordinator URLs against real nodes. */
+@Tag("slow")
 class SplitClusterIT {
 
     private static final String CONFIGURATION = "dev.concordat.participant.autoconfigure.ConcordatAutoConfiguration";
@@ -22,7 +23,6 @@ class SplitClusterIT {
     private final URI shared = SharedServers.shared().coordinator();
 
     @Test
-    @Tag("slow")
     void startupFailsIfEachNodeIsAClusterOfItsOwn(@TempDir Path data) {
         try (ProcessReaper leash = ProcessReaper.start(data)) {
             JavaProcess other = SharedServers.loneCoordinator("second-cluster", data, leash);

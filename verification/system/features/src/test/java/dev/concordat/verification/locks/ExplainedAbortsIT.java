@@ -51,6 +51,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Checks that one line of the initiator's log and the coordinator's record explain each common abort, without personal data. */
 @ExtendWith({Ledgers.Shared.class, OutputCaptureExtension.class})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class ExplainedAbortsIT {
 
     private static final GlobalTransactionOptions CHECKOUT = GlobalTransactionOptions.DEFAULTS.withName("checkout");
@@ -231,7 +232,6 @@ class ExplainedAbortsIT {
     }
 
     @Test
-    @Tag("slow")
     void explainsAReadTimeoutWhileTheCalleeWaitsForARow() {
         int account = ledgers.newAccount();
         SimpleClientHttpRequestFactory impatient = new SimpleClientHttpRequestFactory();
@@ -275,7 +275,6 @@ class ExplainedAbortsIT {
     }
 
     @Test
-    @Tag("slow")
     void explainsTheTransactionsTimeout() {
         abort(CHECKOUT, () -> GlobalTransactionContext.current().orElseThrow().setRollbackOnly("a warm-up"));
 
@@ -321,7 +320,6 @@ class ExplainedAbortsIT {
     }
 
     @Test
-    @Tag("slow")
     void explainsACalleeThatStopsBeforeItsVoteOrBeforeTheCall() {
         String url = shop.url(MORTAL);
         Abort beforeVote = abort(CHECKOUT, () -> {

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Tests a plain REST caller against services with the README's settings. The shop has two instances. */
+@Tag("slow")
 class PlainCallerIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -93,7 +94,6 @@ class PlainCallerIT {
     }
 
     @Test
-    @Tag("slow")
     void clientWithGeneratedTypesCommitsBothCallsOrNeither(@TempDir Path directory) throws Exception {
         TypeScriptClient client = TypeScriptClient.build(directory);
         String coordinator = SharedServers.shared().coordinator().toString();

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,6 +52,7 @@ import org.springframework.web.client.RestClient;
             "concordat.coordinator.token-file=missing"
         })
 @ConcordatTest
+@Tag("slow")
 class KitIT extends Shop.OnPostgres {
 
     private static final String STOCK = "http://localhost/stock";

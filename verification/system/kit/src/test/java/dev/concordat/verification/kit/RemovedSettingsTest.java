@@ -3,6 +3,7 @@ package dev.concordat.verification.kit;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.test.ConcordatTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -11,6 +12,7 @@ import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.context.TestContextManager;
 
 /** Tests that the kit does not hide a removed property, which would stop the application in production. */
+@Tag("slow")
 class RemovedSettingsTest {
 
     @EnableAutoConfiguration

@@ -60,6 +60,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class DubboTest {
 
     private static final GlobalTransactionOptions DEFAULTS = GlobalTransactionOptions.DEFAULTS;
@@ -173,7 +174,6 @@ class DubboTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"dubbo", "tri"})
-    @Tag("slow")
     void transactionsThatUpdateOneRowAndCallAgainAllCommit(String protocol) {
         Stock remote = shop.refer(stock.url(protocol));
         stock.bean(JdbcClient.class).sql("insert into items values ('')").update();
@@ -205,7 +205,6 @@ class DubboTest {
 
     @ParameterizedTest
     @CsvSource({"dubbo, thrown", "tri, thrown", "dubbo, wrapped", "tri, wrapped"})
-    @Tag("slow")
     void aFailedCallIsUndoneAlone(String protocol, String item) {
         Stock remote = shop.refer(stock.url(protocol));
 
@@ -279,7 +278,6 @@ class DubboTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"dubbo", "tri"})
-    @Tag("slow")
     void aCallBackToTheInitiatorIsAtomic(String protocol) {
         Stock remote = shop.refer(stock.url(protocol));
         stock.bean(StockService.class).next = stock.refer(shop.url(protocol));
@@ -309,7 +307,6 @@ class DubboTest {
 
     @ParameterizedTest
     @CsvSource({"dubbo, roundrobin", "tri, roundrobin", "dubbo, consistenthash"})
-    @Tag("slow")
     void aConversationFindsItsInstance(String protocol, String balancer) {
         Stock remote = shop.refer(both(protocol), "loadbalance", balancer);
 
@@ -326,7 +323,6 @@ class DubboTest {
 
     @ParameterizedTest
     @CsvSource({"dubbo, failover", "tri, failover", "dubbo, failsafe", "dubbo, failback"})
-    @Tag("slow")
     void aTimeoutAbortsWhateverTheClusterDoes(String protocol, String cluster) {
         Stock remote = impatient(protocol, "cluster", cluster);
 
@@ -337,7 +333,6 @@ class DubboTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"dubbo", "tri"})
-    @Tag("slow")
     void aCallOverTheExecutesLimitFailsOver(String protocol) {
         Stock any = shop.refer(both(protocol), "loadbalance", "roundrobin");
 
@@ -364,7 +359,6 @@ class DubboTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"dubbo", "tri"})
-    @Tag("slow")
     void aCallThatMissesItsHolderKeepsTheExecutesLimit(String protocol) {
         Stock holder = shop.refer(otherStock.url(protocol));
         Stock any = shop.refer(both(protocol), "loadbalance", "roundrobin");
@@ -376,7 +370,6 @@ class DubboTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"dubbo", "tri"})
-    @Tag("slow")
     void aCallThatNeverConnectedFailsAlone(String protocol) {
         Stock remote = shop.refer(stock.url(protocol));
         Stock stopped = shop.refer(protocol + "://" + ClosedPort.ADDRESS, "check", "false");
@@ -392,7 +385,6 @@ class DubboTest {
     }
 
     @Test
-    @Tag("slow")
     void aMockDoesNotHideATimeout() {
         Stock remote = shop.refer(stock.url("dubbo"), "timeout", "300", "retries", "0", "mock", "return mocked");
 
@@ -400,7 +392,6 @@ class DubboTest {
     }
 
     @Test
-    @Tag("slow")
     void aToleratedTimeoutCommitsOnlyTheRetry() {
         Stock remote = impatient("dubbo", "cluster", "failover");
 
@@ -410,7 +401,6 @@ class DubboTest {
     }
 
     @Test
-    @Tag("slow")
     void aConversationCannotCommitTheWriteOfALostCall() {
         Stock remote = shop.refer(stock.url("dubbo"));
         Stock once = shop.refer(stock.url("dubbo"), "timeout", "300", "retries", "0");
@@ -483,7 +473,6 @@ class DubboTest {
     }
 
     @Test
-    @Tag("slow")
     void anExcludedServiceCommitsIndependently() {
         Stock byMethod = shop.refer(stock.url("dubbo"));
         Stock byApplication = shop.refer(stock.url("tri") + "?application=ids");
