@@ -95,6 +95,11 @@ final class TccHandlers {
     /** The text stays on the heap for each failing branch, and an exception may quote a whole response. */
     static String describe(String handler, String name, Throwable failure) {
         String text = (handler + " of '" + name + "' failed: " + failure).replaceAll("\\p{Cntrl}+", " ");
-        return text.substring(0, Math.min(text.length(), MAX_ERROR_LENGTH));
+        if (text.length() <= MAX_ERROR_LENGTH) {
+            return text;
+        }
+        // Half a surrogate pair has no encoding in UTF-8.
+        boolean splitsPair = Character.isHighSurrogate(text.charAt(MAX_ERROR_LENGTH - 1));
+        return text.substring(0, splitsPair ? MAX_ERROR_LENGTH - 1 : MAX_ERROR_LENGTH);
     }
 }

@@ -6,6 +6,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +38,15 @@ class TccBackOffTest {
         assertThat(backOff.pauseReason(BRANCH).orElseThrow())
                 .startsWith("confirm of 'pay' failed")
                 .hasSize(500);
+    }
+
+    @Test
+    void longErrorEndsWithAWholeCharacter() {
+        String emoji = Character.toString(0x1F600);
+        for (String name : List.of("pay", "book")) {
+            assertThat(TccHandlers.describe("confirm", name, new IllegalStateException(emoji.repeat(500))))
+                    .endsWith(emoji);
+        }
     }
 
     @Test
