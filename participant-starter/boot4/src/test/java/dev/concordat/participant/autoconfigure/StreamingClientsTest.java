@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.spy;
 import static org.mockito.Mockito.verify;
+import static org.springframework.test.web.client.match.MockRestRequestMatchers.headerDoesNotExist;
+import static org.springframework.test.web.client.response.MockRestResponseCreators.withSuccess;
 
 import dev.concordat.participant.internal.adapter.springweb.RestClients;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
@@ -37,6 +39,7 @@ import org.springframework.core.io.InputStreamResource;
 import org.springframework.http.HttpEntity;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
+import org.springframework.http.HttpRequest;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.StreamingHttpOutputMessage;
 import org.springframework.http.client.BufferingClientHttpRequestFactory;
@@ -44,6 +47,7 @@ import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.mock.http.client.MockClientHttpRequest;
 import org.springframework.mock.http.client.MockClientHttpResponse;
+import org.springframework.test.web.client.MockRestServiceServer;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.client.RestClient;
@@ -133,22 +137,50 @@ class StreamingClientsTest {
             change.accept(bean, original);
             sent.clear();
 
-            BranchRegistry registry = BranchRegistry.ofInitiator(new ParticipantName("travel"), false);
-            try (BranchScope.Binding binding = TestDefaults.scope(ID, registry, Duration.ofMinutes(5), System::nanoTime)
-                    .bind()) {
+            inTransaction(() -> {
                 bean.delete(ADDRESS);
                 bean.delete(ADDRESS);
+            });
+
+            assertThat(sent).map(StreamingClientsTest::branchOf).containsExactly("1", "2");
+        }));
+    }
+
+    @Test
+    void templateBeanWorksWithAMockServerAndAsTheBasisOfARestClient() {
+        run(beans -> {
+            RestTemplate bean = beans.getBean(RestTemplate.class);
+            MockRestServiceServer server = MockRestServiceServer.createServer(bean);
+            server.expect(headerDoesNotExist(TransactionHeader.NAME)).andRespond(withSuccess());
+            for (String branch : List.of("1", "2")) {
+                server.expect(request -> assertThat(branchOf(request)).isEqualTo(branch))
+                        .andRespond(withSuccess().header(BranchesHeader.NAME, ""));
             }
 
-            registry.seal();
-            assertThat(registry.rollbackCause()).isEmpty();
-            assertThat(sent)
-                    .map(request -> TransactionHeader.parse(
-                                    String.valueOf(request.getHeaders().getFirst(TransactionHeader.NAME)))
-                            .branch()
-                            .value())
-                    .containsExactly("1", "2");
-        }));
+            bean.delete(ADDRESS);
+            inTransaction(() -> {
+                bean.delete(ADDRESS);
+                RestClient.create(bean).delete().uri(ADDRESS).retrieve().toBodilessEntity();
+            });
+
+            server.verify();
+        });
+    }
+
+    private static void inTransaction(Runnable work) {
+        BranchRegistry registry = BranchRegistry.ofInitiator(new ParticipantName("travel"), false);
+        try (BranchScope.Binding binding = TestDefaults.scope(ID, registry, Duration.ofMinutes(5), System::nanoTime)
+                .bind()) {
+            work.run();
+        }
+        registry.seal();
+        assertThat(registry.rollbackCause()).isEmpty();
+    }
+
+    private static String branchOf(HttpRequest request) {
+        return TransactionHeader.parse(String.valueOf(request.getHeaders().getFirst(TransactionHeader.NAME)))
+                .branch()
+                .value();
     }
 
     @Test
