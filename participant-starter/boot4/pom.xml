@@ -325,6 +325,14 @@
           </sources>
         </configuration>
       </plugin>
+      <!-- Only this module's internal classes are public, and Javadoc fails if it finds no public class. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <sourceFileExcludes combine.self="override"/>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
