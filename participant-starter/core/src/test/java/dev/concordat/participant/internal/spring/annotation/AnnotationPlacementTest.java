@@ -66,7 +66,7 @@ class AnnotationPlacementTest {
     static class ClientFactory implements FactoryBean<Client> {
         @Override
         public Client getObject() {
-            return ProxyFactory.getProxy(Client.class, (MethodInterceptor) call -> null);
+            return ProxyFactory.getProxy(Client.class, (MethodInterceptor) call -> "ignored");
         }
 
         @Override
