@@ -294,6 +294,12 @@ paths:
           \ \"Orders.place\";initiator=\"orders\". A malformed value is ignored"
         schema:
           type: string
+      - name: Concordat-Await
+        in: header
+        description: "With the value completion, the request waits briefly until the\
+          \ branches have committed"
+        schema:
+          type: string
       requestBody:
         content:
           application/json:
@@ -760,6 +766,12 @@ paths:
         required: true
         schema:
           type: string
+      - name: Concordat-Operator
+        in: header
+        description: "With the value true, a cluster without tokens records this request\
+          \ as an operator's action"
+        schema:
+          type: string
       responses:
         "204":
           description: "released, or already free"
@@ -875,6 +887,12 @@ paths:
       - name: token
         in: query
         required: true
+        schema:
+          type: string
+      - name: Concordat-Operator
+        in: header
+        description: "With the value true, a cluster without tokens records this request\
+          \ as an operator's action"
         schema:
           type: string
       responses:
@@ -1405,6 +1423,12 @@ paths:
           \ \"Orders.place\";initiator=\"orders\". A malformed value is ignored"
         schema:
           type: string
+      - name: Concordat-Operator
+        in: header
+        description: "With the value true, a cluster without tokens records this request\
+          \ as an operator's action"
+        schema:
+          type: string
       requestBody:
         content:
           application/json:
@@ -1559,6 +1583,12 @@ paths:
         in: header
         description: "The transaction's name and the service that began it, such as\
           \ \"Orders.place\";initiator=\"orders\". A malformed value is ignored"
+        schema:
+          type: string
+      - name: Concordat-Await
+        in: header
+        description: "With the value completion, the request waits briefly until the\
+          \ branches have committed"
         schema:
           type: string
       requestBody:

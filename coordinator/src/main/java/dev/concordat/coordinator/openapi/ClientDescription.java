@@ -2,6 +2,8 @@ package dev.concordat.coordinator.openapi;
 
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
+import dev.concordat.protocol.AwaitHeader;
+import dev.concordat.protocol.internal.OperatorHeader;
 import dev.concordat.protocol.internal.OriginHeader;
 import io.swagger.v3.oas.models.Components;
 import io.swagger.v3.oas.models.OpenAPI;
@@ -38,9 +40,30 @@ public final class ClientDescription implements OpenApiCustomizer {
             "releaseLockByQuery.token",
             "releaseLock.token");
 
-    /** The operations that read {@link OriginHeader}. */
-    private static final Set<String> WITH_ORIGIN =
-            Set.of("begin", "commit", "commits", "abort", "beginSaga", "beginSagaWithId", "acquireTransactionLocks");
+    /** A header that the handlers of these operations read from the request, where springdoc cannot see it. */
+    private record Header(String name, Set<String> operations, String description) {}
+
+    private static final List<Header> HEADERS = List.of(
+            new Header(
+                    OriginHeader.NAME,
+                    Set.of(
+                            "begin",
+                            "commit",
+                            "commits",
+                            "abort",
+                            "beginSaga",
+                            "beginSagaWithId",
+                            "acquireTransactionLocks"),
+                    "The transaction's name and the service that began it, such as"
+                            + " \"Orders.place\";initiator=\"orders\". A malformed value is ignored"),
+            new Header(
+                    AwaitHeader.NAME,
+                    Set.of("commit", "commits"),
+                    "With the value completion, the request waits briefly until the branches have committed"),
+            new Header(
+                    OperatorHeader.NAME,
+                    Set.of("abort", "releaseLock", "releaseLockByQuery"),
+                    "With the value true, a cluster without tokens records this request as an operator's action"));
 
     /** The protocol's records have no Swagger annotations, because services depend on that module. */
     private static final Map<String, String> FIELD_DESCRIPTIONS = Map.of(
@@ -117,12 +140,13 @@ public final class ClientDescription implements OpenApiCustomizer {
         if (operation.getParameters() != null) {
             operation.getParameters().forEach(parameter -> describe(operation, parameter));
         }
-        if (WITH_ORIGIN.contains(operation.getOperationId())) {
-            operation.addParametersItem(new HeaderParameter()
-                    .name(OriginHeader.NAME)
-                    .description("The transaction's name and the service that began it, such as"
-                            + " \"Orders.place\";initiator=\"orders\". A malformed value is ignored")
-                    .schema(new StringSchema()));
+        for (Header header : HEADERS) {
+            if (header.operations().contains(operation.getOperationId())) {
+                operation.addParametersItem(new HeaderParameter()
+                        .name(header.name())
+                        .description(header.description())
+                        .schema(new StringSchema()));
+            }
         }
     }
 
