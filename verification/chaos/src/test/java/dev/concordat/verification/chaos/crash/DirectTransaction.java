@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction whose initiator is the test, so that a scenario controls each step. It calls the banks with the headers of a
- * starter , and records their responses. Thread-safe.
+ * starter, and records their responses. Thread-safe.
  */
 final class DirectTransaction {
 

@@ -36,7 +36,7 @@ public final class Signatures {
     private static final String SIGNATURE = "signature";
     private static final Duration MAX_AGE = Duration.ofMinutes(5);
 
-    /** Part of the wire format. It omits what the lower layers of a client add, such as {@code redirects} and {@code peer}. */
+    /** Part of the wire format. It omits what the lower layers of a client add, such as {@code redirects}. */
     private static final List<String> SIGNED = List.of(
             "branch",
             "cluster",

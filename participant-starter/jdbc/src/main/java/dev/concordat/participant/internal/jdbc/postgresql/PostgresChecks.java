@@ -43,7 +43,7 @@ final class PostgresChecks implements DatabaseChecks {
     private static final Diagnosis NO_SLOTS = new Diagnosis(
             "max_prepared_transactions is 0, so PostgreSQL cannot prepare any transaction",
             "Set max_prepared_transactions in postgresql.conf to at least the sum of the connection pool sizes"
-                    + " of all participants on this server (100 is a good start; on standbys at least the same)"
+                    + " of all participants on this server (200 is a good start; on standbys at least the same)"
                     + " and restart PostgreSQL.");
 
     private final DataSource dataSource;
