@@ -58,7 +58,7 @@
     <dependency>
       <groupId>org.mybatis</groupId>
       <artifactId>mybatis</artifactId>
-      <version>3.5.19</version>
+      <version>3.5.20</version>
     </dependency>
     <dependency>
       <groupId>org.mybatis</groupId>
