@@ -48,6 +48,7 @@ class ArchitectureTest {
             "IdempotencyKeyInUseException",
             "IdempotencyKeyReusedException",
             "InvalidIdempotencyKeyException",
+            "InvalidSagaIdException",
             "LastWriterWins",
             "ResultUnavailableException",
             "UnstorableResultException",

@@ -30,13 +30,21 @@ public interface SagaOperations {
      */
     SagaStatus abort(TransactionId id, String reason);
 
-    /** Like {@link #find(TransactionId)}. Throws {@link IllegalArgumentException} if the text is not an id. */
+    /** Like {@link #find(TransactionId)}. Throws {@link InvalidSagaIdException} if the text is not an id. */
     default Optional<SagaStatus> find(String id) {
-        return find(TransactionId.parse(id));
+        return find(parse(id));
     }
 
-    /** Like {@link #abort(TransactionId, String)}. Throws {@link IllegalArgumentException} if the text is not an id. */
+    /** Like {@link #abort(TransactionId, String)}. Throws {@link InvalidSagaIdException} if the text is not an id. */
     default SagaStatus abort(String id, String reason) {
-        return abort(TransactionId.parse(id), reason);
+        return abort(parse(id), reason);
+    }
+
+    private static TransactionId parse(String id) {
+        try {
+            return TransactionId.parse(id);
+        } catch (IllegalArgumentException malformed) {
+            throw new InvalidSagaIdException("The saga id", malformed);
+        }
     }
 }

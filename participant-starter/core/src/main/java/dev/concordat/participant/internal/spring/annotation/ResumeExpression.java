@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.spring.annotation;
 
+import dev.concordat.participant.InvalidSagaIdException;
 import dev.concordat.protocol.TransactionId;
 import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
@@ -33,15 +34,20 @@ record ResumeExpression(Method method, Expression expression) {
                         "it is null (parameter names need the compiler option -parameters; #p0 does not)");
             }
             return TransactionId.parse(id.toString());
-        } catch (ExpressionException | IllegalArgumentException e) {
+        } catch (ExpressionException e) {
             throw invalid(method, e);
+        } catch (IllegalArgumentException malformed) {
+            throw new InvalidSagaIdException(describe(method), malformed);
         }
+    }
+
+    private static String describe(Method method) {
+        return "The saga id of " + method.getDeclaringClass().getSimpleName() + "." + method.getName();
     }
 
     private static IllegalArgumentException invalid(Method method, RuntimeException cause) {
         return new IllegalArgumentException(
-                "The saga id of " + method.getDeclaringClass().getSimpleName() + "." + method.getName()
-                        + " is not usable: " + cause.getMessage()
+                describe(method) + " is not usable: " + cause.getMessage()
                         + ". resume is a SpEL expression that must yield the id that suspend() returned",
                 cause);
     }

@@ -1,11 +1,14 @@
 package dev.concordat.participant.internal.adapter.servlet;
 
+import static java.util.Map.entry;
+
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.GlobalDeadlockException;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.IdempotencyKeyInUseException;
 import dev.concordat.participant.IdempotencyKeyReusedException;
 import dev.concordat.participant.InvalidIdempotencyKeyException;
+import dev.concordat.participant.InvalidSagaIdException;
 import dev.concordat.participant.ResultUnavailableException;
 import dev.concordat.participant.SagaNotSuspendedException;
 import dev.concordat.participant.SnapshotUnavailableException;
@@ -32,21 +35,28 @@ final class ExceptionStatus {
 
     private static final String RETRY = "The request could not be completed now. Retry later.";
 
-    private static final Map<Class<?>, String> DETAILS = Map.of(
-            InvalidIdempotencyKeyException.class,
-                    "The idempotency key is missing, blank or longer than 255 characters.",
-            IdempotencyKeyReusedException.class, "The idempotency key belongs to a different request. Use a new key.",
-            IdempotencyKeyInUseException.class,
-                    "A request with this idempotency key is in progress. Retry with the same key.",
-            ResultUnavailableException.class,
-                    "A request with this idempotency key has taken effect, but its result is unavailable.",
-            UnknownOutcomeException.class,
-                    "The request may have taken effect. Retry only with the same idempotency key.",
-            GlobalTransactionAbortedException.class, "The transaction was aborted.",
-            SagaNotSuspendedException.class, "The operation is in progress or has finished.",
-            StaleTokenException.class, "The request has lost its lock to a later one.",
-            GlobalDeadlockException.class, RETRY,
-            SnapshotUnavailableException.class, RETRY);
+    private static final Map<Class<?>, String> DETAILS = Map.ofEntries(
+            entry(
+                    InvalidIdempotencyKeyException.class,
+                    "The idempotency key is missing, blank or longer than 255 characters."),
+            entry(InvalidSagaIdException.class, "The id of the operation is malformed."),
+            entry(
+                    IdempotencyKeyReusedException.class,
+                    "The idempotency key belongs to a different request. Use a new key."),
+            entry(
+                    IdempotencyKeyInUseException.class,
+                    "A request with this idempotency key is in progress. Retry with the same key."),
+            entry(
+                    ResultUnavailableException.class,
+                    "A request with this idempotency key has taken effect, but its result is unavailable."),
+            entry(
+                    UnknownOutcomeException.class,
+                    "The request may have taken effect. Retry only with the same idempotency key."),
+            entry(GlobalTransactionAbortedException.class, "The transaction was aborted."),
+            entry(SagaNotSuspendedException.class, "The operation is in progress or has finished."),
+            entry(StaleTokenException.class, "The request has lost its lock to a later one."),
+            entry(GlobalDeadlockException.class, RETRY),
+            entry(SnapshotUnavailableException.class, RETRY));
 
     private ExceptionStatus() {}
 

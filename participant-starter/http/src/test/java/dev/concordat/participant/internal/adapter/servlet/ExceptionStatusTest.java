@@ -11,6 +11,7 @@ import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.IdempotencyKeyInUseException;
 import dev.concordat.participant.IdempotencyKeyReusedException;
 import dev.concordat.participant.InvalidIdempotencyKeyException;
+import dev.concordat.participant.InvalidSagaIdException;
 import dev.concordat.participant.ResultUnavailableException;
 import dev.concordat.participant.SagaAbortedException;
 import dev.concordat.participant.SagaNotSuspendedException;
@@ -101,6 +102,7 @@ class ExceptionStatusTest {
     static Stream<Arguments> statuses() {
         return Stream.of(
                 arguments(new InvalidIdempotencyKeyException(INTERNAL, null), 400),
+                arguments(new InvalidSagaIdException(INTERNAL, new IllegalArgumentException(INTERNAL)), 400),
                 arguments(new IdempotencyKeyReusedException(ID, INTERNAL), 422),
                 arguments(new IdempotencyKeyInUseException(ID, INTERNAL), 409),
                 arguments(new ResultUnavailableException(ID, INTERNAL, null), 409),
