@@ -184,7 +184,7 @@ public final class Lease {
                     "Registered with the coordinators, participant={}, instance={}, url={}, cluster={}",
                     participant,
                     names.get(0),
-                    url,
+                    url == null ? "none" : url,
                     cluster);
         } else if (current.problem() != null && (previous.problem() == null || current.kind() != previous.kind())) {
             LOG.warn(

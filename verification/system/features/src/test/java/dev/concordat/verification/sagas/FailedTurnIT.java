@@ -8,7 +8,9 @@ import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.InvalidSagaIdException;
 import dev.concordat.participant.Prepare;
+import dev.concordat.participant.SagaOperations;
 import dev.concordat.participant.TurnFailure;
 import dev.concordat.participant.internal.feature.monitoring.HeartbeatSender;
 import dev.concordat.protocol.TransactionId;
@@ -28,6 +30,9 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Lets turns fail and fall silent at real coordinators, and then resumes their sagas. */
@@ -63,6 +68,7 @@ class FailedTurnIT {
     private static ConfigurableApplicationContext start(int port) {
         Map<String, String> settings = TripService.settings("failing-agency", DATABASE, port);
         settings.put("concordat.heartbeat-timeout", port == PORT ? "5s" : "3s");
+        settings.put("logging.level.dev.concordat.aborts", "info");
         return Applications.start(settings, TripService.class, Agency.class);
     }
 
@@ -91,6 +97,30 @@ class FailedTurnIT {
         run(keyed, "d write " + AWAY + "write");
         run(keyed, "repeated");
         awaitJournalAfter(5, "try d", "write", "write", "confirm a", "confirm d");
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void logDoesNotCallAFailedTurnAnAbort(CapturedOutput output) {
+        String id = agency.beginLong(trip, "a, suspend");
+
+        assertThatThrownBy(() -> run(alone(id), "fail")).hasMessageContaining("planned");
+        assertThat(output)
+                .contains("A turn of a saga failed, transaction=" + id)
+                .doesNotContain("aborted, transaction=" + id);
+
+        assertThatThrownBy(() -> run(resume(id), "fail")).hasMessageContaining("planned");
+        assertThat(output).contains("Global transaction aborted, transaction=" + id);
+    }
+
+    @Test
+    void malformedIdIsTheCallersMistake() {
+        SagaOperations sagas = AGENCY.getBean(SagaOperations.class);
+
+        assertThatThrownBy(() -> agency.resume(trip, "null", "a")).isInstanceOf(InvalidSagaIdException.class);
+        assertThatThrownBy(() -> sagas.find("null")).isInstanceOf(InvalidSagaIdException.class);
+        assertThatThrownBy(() -> sagas.abort("", "late")).isInstanceOf(InvalidSagaIdException.class);
+        assertThat(journal(trip)).isEmpty();
     }
 
     @Test

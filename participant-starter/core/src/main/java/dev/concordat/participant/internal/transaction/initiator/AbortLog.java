@@ -23,7 +23,9 @@ final class AbortLog {
             // An early abort reaches no coordinator, so only this line links it to its label.
             Origin origin = scope.recordedOrigin();
             LOG.info(
-                    "Global transaction aborted, transaction={}, name={}, reason={}, cause={}",
+                    Completion.of(scope).stream().anyMatch(Completion::isUndoneAlone)
+                            ? "A turn of a saga failed, transaction={}, name={}, reason={}, cause={}"
+                            : "Global transaction aborted, transaction={}, name={}, reason={}, cause={}",
                     scope.transaction(),
                     scope.begunBy().method()
                             + (origin == null || origin.label() == null ? "" : ", label=" + origin.label()),
