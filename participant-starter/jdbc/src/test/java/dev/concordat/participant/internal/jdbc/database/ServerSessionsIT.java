@@ -63,6 +63,8 @@ class ServerSessionsIT {
 
             sessions.end(probe, id);
             await().until(() -> !sessions.list(probe).sessions().containsKey(id));
+            // Connector/J's close() would try to roll back, and throw.
+            holder.abort(Runnable::run);
         }
     }
 }
