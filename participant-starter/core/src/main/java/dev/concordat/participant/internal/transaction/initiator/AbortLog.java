@@ -22,15 +22,24 @@ final class AbortLog {
         if (LOG.isInfoEnabled() && rate.tryAcquire()) {
             // An early abort reaches no coordinator, so only this line links it to its label.
             Origin origin = scope.recordedOrigin();
-            LOG.info(
-                    Completion.of(scope).stream().anyMatch(Completion::isUndoneAlone)
-                            ? "A turn of a saga failed, transaction={}, name={}, reason={}, cause={}"
-                            : "Global transaction aborted, transaction={}, name={}, reason={}, cause={}",
-                    scope.transaction(),
-                    scope.begunBy().method()
-                            + (origin == null || origin.label() == null ? "" : ", label=" + origin.label()),
-                    cause.reason(),
-                    AbortCause.oneLine(scope.failures().explain(cause, thrown), MAX_CAUSE));
+            String name = scope.begunBy().method()
+                    + (origin == null || origin.label() == null ? "" : ", label=" + origin.label());
+            String explanation = AbortCause.oneLine(scope.failures().explain(cause, thrown), MAX_CAUSE);
+            if (Completion.of(scope).stream().anyMatch(Completion::isUndoneAlone)) {
+                LOG.info(
+                        "A turn of a saga failed, transaction={}, name={}, reason={}, cause={}",
+                        scope.transaction(),
+                        name,
+                        cause.reason(),
+                        explanation);
+            } else {
+                LOG.info(
+                        "Global transaction aborted, transaction={}, name={}, reason={}, cause={}",
+                        scope.transaction(),
+                        name,
+                        cause.reason(),
+                        explanation);
+            }
         }
     }
 }
