@@ -34,9 +34,7 @@
   </modules>
 
   <properties>
-    <!-- Services run on 25; protocol and the starter override this with 17, the baseline of Spring Boot 4. -->
     <java.version>25</java.version>
-    <jdk.range>[25,)</jdk.range>
     <!-- Modules that no application depends on set this to true. -->
     <maven.install.skip>false</maven.install.skip>
     <maven.source.skip>${maven.install.skip}</maven.source.skip>
@@ -59,8 +57,7 @@
     <jvm.memory>-XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</jvm.memory>
     <unit.jvm>${it.jvm}</unit.jvm>
     <!-- Number of JVMs that share a module's test classes. Use more than one if the tests mostly wait and share no
-         state. Maven's own JVM scans the classes to distribute them, so this works only for modules compiled for Java
-         17. -->
+         state. -->
     <it.forks>1</it.forks>
     <unit.forks>1</unit.forks>
     <!-- The JUnit tags that Surefire and Failsafe leave out. CONTRIBUTING.md explains them. -->
@@ -95,7 +92,6 @@
     <shedlock.version>6.9.2</shedlock.version>
     <spotless.version>3.0.0</spotless.version>
     <spring-cloud.version>2025.1.5</spring-cloud.version>
-    <toolchains-plugin.version>3.2.0</toolchains-plugin.version>
 
     <!-- "try" would reject a resource that only binds a context to the thread. -->
     <javac.lint>all,-processing,-serial,-classfile,-options,-requires-automatic,-path,-try</javac.lint>
@@ -357,7 +353,7 @@
             </properties>
           </configuration>
         </plugin>
-        <!-- See "Mutation testing" in docs/internals/testing.md. PIT does not support toolchains, hence mutation.jvm. -->
+        <!-- See "Mutation testing" in docs/internals/testing.md. -->
         <plugin>
           <groupId>org.pitest</groupId>
           <artifactId>pitest-maven</artifactId>
@@ -383,7 +379,6 @@
             <mutationThreshold>90</mutationThreshold>
             <timestampedReports>false</timestampedReports>
             <outputFormats>HTML,CSV</outputFormats>
-            <jvm>${mutation.jvm}</jvm>
             <!-- PIT restarts the JVM after each mutant that hangs, so startup must be fast. -->
             <jvmArgs>--enable-native-access=ALL-UNNAMED,-XX:+EnableDynamicAgentLoading,-XX:TieredStopAtLevel=1,-XX:+UseSerialGC,-Xmx600m</jvmArgs>
           </configuration>
@@ -396,23 +391,28 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- Maven itself may run on any JDK from 17; this finds a JDK 25 on the machine for everything that is forked. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>${toolchains-plugin.version}</version>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <inherited>false</inherited>
         <executions>
           <execution>
             <goals>
-              <goal>select-jdk-toolchain</goal>
+              <goal>enforce</goal>
             </goals>
           </execution>
         </executions>
         <configuration>
-          <version>${jdk.range}</version>
-          <!-- Also when Maven runs on a matching JDK: otherwise a fork started as "java" would use the first one on the
-               PATH. -->
-          <useJdk>Never</useJdk>
+          <rules>
+            <requireJavaVersion>
+              <version>25</version>
+              <message>The build needs JDK 25 or newer. Install one, and set JAVA_HOME to it.</message>
+            </requireJavaVersion>
+            <requireMavenVersion>
+              <version>3.10</version>
+              <message>The build needs Maven 3.10 or newer. Get it from https://maven.apache.org/download.cgi.</message>
+            </requireMavenVersion>
+          </rules>
         </configuration>
       </plugin>
       <plugin>

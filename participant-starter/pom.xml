@@ -31,7 +31,6 @@
   </modules>
 
   <properties>
-    <java.version>17</java.version>
     <mybatis.version>3.5.20</mybatis.version>
   </properties>
 

@@ -10,9 +10,6 @@
   <artifactId>concordat-protocol</artifactId>
   <name>Concordat :: protocol</name>
   <description>Identifiers, votes, decisions, outcomes and wire records that coordinator and participants agree on</description>
-  <properties>
-    <java.version>17</java.version>
-  </properties>
   <dependencies>
     <!-- For the internal packages only. Users of the wire records get no dependency. -->
     <dependency>

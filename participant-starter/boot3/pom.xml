@@ -20,7 +20,7 @@
   <developers><developer/></developers>
   <scm><url/></scm>
   <properties>
-    <java.version>17</java.version>
+    <java.version>25</java.version>
     <!-- The tests are in verification/boot/3.5; -Dtest= must not fail here. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>

@@ -11,9 +11,6 @@
   <artifactId>concordat-test</artifactId>
   <name>Concordat :: participant-starter :: test</name>
   <description>Tests global transactions without a coordinator process</description>
-  <properties>
-    <java.version>17</java.version>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.concordat</groupId>

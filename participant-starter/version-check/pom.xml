@@ -11,9 +11,6 @@
   <artifactId>concordat-version-check</artifactId>
   <name>Concordat :: participant-starter :: version-check</name>
   <description>Stops an application whose Concordat artifacts have different versions</description>
-  <properties>
-    <java.version>17</java.version>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>org.springframework</groupId>

@@ -13,7 +13,7 @@
     <camel.version>4.14.1</camel.version>
     <tck.version>2.0.2</tck.version>
     <coordinator.jar>${project.basedir}/../../coordinator/target/concordat-coordinator.jar</coordinator.jar>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <maven.install.skip>true</maven.install.skip>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
@@ -87,20 +87,6 @@
     <!-- Compiles the harness from its sources, so that the support module need not be built or installed. -->
     <sourceDirectory>../support/src/main/java</sourceDirectory>
     <plugins>
-      <plugin>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-          </execution>
-        </executions>
-        <configuration>
-          <version>[25,)</version>
-        </configuration>
-      </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.14.1</version>

@@ -11,12 +11,6 @@
   <name>Concordat :: verification :: support</name>
   <description>Runs database servers and Java services for tests, as processes that end with their parent</description>
 
-  <properties>
-    <!-- Same as the starter, whose tests use this module: Maven's own JVM, which may be Java 17, scans those tests to
-         distribute them among forks. -->
-    <java.version>17</java.version>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.apache.commons</groupId>

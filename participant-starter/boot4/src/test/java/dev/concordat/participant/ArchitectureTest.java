@@ -177,7 +177,7 @@ class ArchitectureTest {
             .resideOutsideOfPackages(internal("coordinator.client", "coordinator.discovery"))
             .and()
             .haveNameNotMatching(
-                    ".*\\.(PropagatingHttpClient|JdkHttpAdapter|JdkClientLifecycle|JdkClientBuilders|RequestForwarder|ForwardingClient|ClientRedirects|JdkClientBeanPostProcessor)\\b.*")
+                    ".*\\.(PropagatingHttpClient|JdkHttpAdapter|JdkClientBuilders|RequestForwarder|ForwardingClient|ClientRedirects|JdkClientBeanPostProcessor)\\b.*")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("java.net.http..")

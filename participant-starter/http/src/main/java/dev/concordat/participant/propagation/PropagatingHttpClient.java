@@ -1,8 +1,6 @@
 package dev.concordat.participant.propagation;
 
-import dev.concordat.participant.internal.adapter.jdkhttp.JdkClientLifecycle;
 import dev.concordat.participant.internal.adapter.jdkhttp.JdkHttpAdapter;
-import dev.concordat.participant.internal.support.Closing;
 import dev.concordat.participant.internal.transaction.outgoing.Redirect;
 import java.io.IOException;
 import java.net.Authenticator;
@@ -105,28 +103,28 @@ public final class PropagatingHttpClient extends HttpClient {
         return delegate.executor();
     }
 
-    /** Closes the wrapped client. Like the next four methods, it needs Java 21 and has no effect before. */
+    @Override
     public void close() {
-        Closing.close(delegate);
+        delegate.close();
     }
 
-    /** Begins an orderly shutdown of the wrapped client. */
+    @Override
     public void shutdown() {
-        JdkClientLifecycle.invoke(delegate, "shutdown");
+        delegate.shutdown();
     }
 
-    /** Begins an immediate shutdown of the wrapped client. */
+    @Override
     public void shutdownNow() {
-        JdkClientLifecycle.invoke(delegate, "shutdownNow");
+        delegate.shutdownNow();
     }
 
-    /** Whether the wrapped client has terminated. */
+    @Override
     public boolean isTerminated() {
-        return Boolean.TRUE.equals(JdkClientLifecycle.invoke(delegate, "isTerminated"));
+        return delegate.isTerminated();
     }
 
-    /** Waits until the wrapped client has terminated, and returns whether it has. */
+    @Override
     public boolean awaitTermination(Duration timeout) throws InterruptedException {
-        return !Boolean.FALSE.equals(JdkClientLifecycle.invoke(delegate, "awaitTermination", timeout));
+        return delegate.awaitTermination(timeout);
     }
 }

@@ -2,19 +2,16 @@ package dev.concordat.participant.internal.detection;
 
 import java.lang.StackWalker.StackFrame;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.springframework.util.ClassUtils;
 
 /** Recognizes code among the current thread's callers that has no other way to identify itself. Thread-safe. */
 public final class Callers {
 
-    /** From Java 22, a walk can leave out the methods, whose resolution is a large part of its cost. */
-    private static final StackWalker STACK = StackWalker.getInstance(Stream.of(StackWalker.Option.values())
-            .filter(option -> option == StackWalker.Option.RETAIN_CLASS_REFERENCE
-                    || option.name().equals("DROP_METHOD_INFO"))
-            .collect(Collectors.toSet()));
+    /** Leaves out the methods, whose resolution is a large part of a walk's cost. */
+    private static final StackWalker STACK = StackWalker.getInstance(
+            Set.of(StackWalker.Option.RETAIN_CLASS_REFERENCE, StackWalker.Option.DROP_METHOD_INFO));
 
     private static final int HIBERNATE_FRAMES = 29;
     private static final String HIBERNATE = "org.hibernate.resource.transaction.";

@@ -16,10 +16,9 @@ public final class ThreadStart {
         return !task.inline() || task.isOn(stack.getStackTrace()) || !hasWaited();
     }
 
-    @SuppressWarnings("deprecation") // Thread.threadId needs Java 19.
     private static boolean hasWaited() {
         ThreadInfo thread = ManagementFactory.getThreadMXBean()
-                .getThreadInfo(Thread.currentThread().getId());
+                .getThreadInfo(Thread.currentThread().threadId());
         return thread == null || thread.getWaitedCount() > 0;
     }
 }

@@ -37,7 +37,6 @@ public final class Lease {
     private final List<String> names;
     private final Terms terms;
     private final LongSupplier nanoClock;
-    /** Not a monitor, which pins virtual threads before Java 24: many may queue here while no coordinator responds. */
     private final ReentrantLock renewalLock = new ReentrantLock();
 
     private boolean closed;

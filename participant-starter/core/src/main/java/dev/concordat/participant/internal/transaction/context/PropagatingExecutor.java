@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.transaction.context;
 
-import dev.concordat.participant.internal.support.Closing;
 import dev.concordat.participant.internal.transaction.context.TaskResult.Delivery;
 import java.util.List;
 import java.util.Optional;
@@ -132,12 +131,9 @@ public final class PropagatingExecutor extends AbstractExecutorService {
         return target.awaitTermination(timeout, unit);
     }
 
-    /** Overrides the method of Java 19, whose default would never return for the common pool. */
+    /** The default method would never return for the common pool. */
+    @Override
     public void close() {
-        if (target instanceof AutoCloseable) {
-            Closing.close(target);
-        } else {
-            target.shutdown();
-        }
+        target.close();
     }
 }

@@ -8,9 +8,7 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.cache.Cache;
@@ -30,10 +28,6 @@ final class CacheProxies {
 
     private static final ClassValue<Boolean> EXTENSIBLE =
             ClassValues.of(type -> hasFinalMethodsOnlyIn(type, SPRING_CACHES));
-
-    /** Up to Java 21, creating such a constructor defines a class, and a manager may return a new cache at every call. */
-    private static final ClassValue<Map<Constructor<?>, Constructor<?>>> INHERITED_CONSTRUCTORS =
-            ClassValues.of(proxyClass -> new ConcurrentHashMap<>());
 
     private CacheProxies() {}
 
@@ -87,17 +81,10 @@ final class CacheProxies {
 
     private static Constructor<?> inherit(Class<?> proxyClass, Constructor<?> constructor)
             throws ReflectiveOperationException {
-        Map<Constructor<?>, Constructor<?>> known = INHERITED_CONSTRUCTORS.get(proxyClass);
-        Constructor<?> inherited = known.get(constructor);
-        if (inherited == null) {
-            // The JDK exports this class for serialization libraries, but the compiler warns about any reference to it.
-            Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
-            inherited =
-                    (Constructor<?>) factory.getMethod("newConstructorForSerialization", Class.class, Constructor.class)
-                            .invoke(factory.getMethod("getReflectionFactory").invoke(null), proxyClass, constructor);
-            known.put(constructor, inherited);
-        }
-        return inherited;
+        // The JDK exports this class for serialization libraries, but the compiler warns about any reference to it.
+        Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
+        return (Constructor<?>) factory.getMethod("newConstructorForSerialization", Class.class, Constructor.class)
+                .invoke(factory.getMethod("getReflectionFactory").invoke(null), proxyClass, constructor);
     }
 
     private static Object[] argumentsOf(Constructor<?> constructor, List<Object> state) {

@@ -1,7 +1,6 @@
 package dev.concordat.participant.internal.adapter.jdkhttp;
 
 import dev.concordat.participant.internal.support.BuilderPair;
-import dev.concordat.participant.internal.support.Closing;
 import java.net.http.HttpClient;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
@@ -21,9 +20,9 @@ public final class JdkClientBuilders {
         return new BuilderPair<>(customize.apply(builder, configured::set), customize.apply(builder, client -> {
             client.version(HttpClient.Version.HTTP_1_1);
             // The client's builder has no getters.
-            HttpClient copy = configured.get().build();
-            copy.cookieHandler().ifPresent(client::cookieHandler);
-            Closing.close(copy);
+            try (HttpClient copy = configured.get().build()) {
+                copy.cookieHandler().ifPresent(client::cookieHandler);
+            }
         }));
     }
 }

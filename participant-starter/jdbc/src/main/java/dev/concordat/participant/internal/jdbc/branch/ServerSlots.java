@@ -8,9 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Guards the {@link SlotClaims} of one database server and lets threads wait for a slot. It uses a lock rather than a
- * monitor: before Java 24, a virtual thread that waits in a monitor pins its carrier, and phase two, which frees the
- * slots, would find no carrier. Thread-safe.
+ * Guards the {@link SlotClaims} of one database server and lets threads wait for a slot. Thread-safe.
  */
 final class ServerSlots {
 
