@@ -82,7 +82,7 @@
     <error-prone.version>2.50.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <okhttp.version>4.12.1</okhttp.version>
-    <palantir-java-format.version>2.80.0</palantir-java-format.version>
+    <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <pcollections.version>5.0.0</pcollections.version>
     <protobuf.version>4.33.6</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
@@ -90,7 +90,7 @@
     <pitest.version>1.30.2</pitest.version>
     <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>
     <shedlock.version>6.9.2</shedlock.version>
-    <spotless.version>3.0.0</spotless.version>
+    <spotless.version>3.12.0</spotless.version>
     <spring-cloud.version>2025.1.5</spring-cloud.version>
 
     <!-- "try" would reject a resource that only binds a context to the thread. -->

@@ -51,9 +51,11 @@ final class AbortCommand implements ShellCommand {
         if (results.stream().noneMatch(Result::aborted) && results.size() == 1) {
             throw new ClientFailure(results.getFirst().detail().replaceAll("\\.$", ""), "Nothing was changed");
         }
-        session.print(new Document(results), () -> results.stream()
-                .map(result -> Paragraph.of(result.transaction() + ": " + result.detail(), ""))
-                .collect(Collectors.joining()));
+        session.print(
+                new Document(results),
+                () -> results.stream()
+                        .map(result -> Paragraph.of(result.transaction() + ": " + result.detail(), ""))
+                        .collect(Collectors.joining()));
         return results.stream().allMatch(Result::aborted) ? Verdict.CLEAN : Verdict.WARNINGS;
     }
 

@@ -50,8 +50,11 @@ final class BackupCommand implements ShellCommand {
         try {
             Path partFile = Files.createTempFile(directory, "." + target.getFileName(), ".part");
             try {
-                session.coordinators().download("v1/cluster/backup", partFile, bytes -> session.err()
-                        .println(bytes / KILOBYTE + " KB so far"));
+                session.coordinators()
+                        .download(
+                                "v1/cluster/backup",
+                                partFile,
+                                bytes -> session.err().println(bytes / KILOBYTE + " KB so far"));
                 if (!BackupCodec.isIntact(partFile)) {
                     throw new ClientFailure("The download is damaged or truncated, and was discarded", "Try again");
                 }

@@ -87,8 +87,9 @@ final class ListCommand implements ShellCommand {
     public Verdict run(Sessions sessions) {
         Sessions.Results<JsonNode> pages = sessions.queryAll(this::page);
         List<Item> all = new ArrayList<>();
-        pages.values().forEach((cluster, page) -> page.path("items")
-                .forEach(item -> all.add(new Item(cluster, item, TransactionReader.view(item)))));
+        pages.values()
+                .forEach((cluster, page) -> page.path("items")
+                        .forEach(item -> all.add(new Item(cluster, item, TransactionReader.view(item)))));
         all.sort(Comparator.comparing((Item item) -> item.view().transaction()).reversed());
         // Beyond the end of a cluster's page, its older transactions would be missing from the merged list.
         String end = pages.values().values().stream()

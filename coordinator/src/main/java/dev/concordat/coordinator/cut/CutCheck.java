@@ -86,8 +86,9 @@ record CutCheck(Observation node, Function<String, Consent> consents) {
 
     private Result checkSharedDatabases(Map<String, String> exporters) {
         Set<DatabaseRef> databases = new HashSet<>();
-        exporters.keySet().forEach(name -> running(name, null)
-                .forEach(instance -> databases.addAll(instance.databases())));
+        exporters
+                .keySet()
+                .forEach(name -> running(name, null).forEach(instance -> databases.addAll(instance.databases())));
         Set<String> writers = new TreeSet<>(exporters.keySet());
         for (Map<String, Instance> instances :
                 node.state().directory().instances().values()) {

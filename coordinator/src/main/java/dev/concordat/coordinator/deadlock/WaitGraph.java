@@ -152,9 +152,15 @@ final class WaitGraph {
         sequence++;
         List<WaitEdge> edges = new ArrayList<>();
         Map<String, Holder> sessions = sessions();
-        reports.values().forEach(sourceReport -> sourceReport.waits().forEach((wait, from) -> edge(
-                        sourceReport, wait, new ObservedInterval(from, sourceReport.observedAfter()), sessions)
-                .ifPresent(edges::add)));
+        reports.values()
+                .forEach(sourceReport -> sourceReport
+                        .waits()
+                        .forEach((wait, from) -> edge(
+                                        sourceReport,
+                                        wait,
+                                        new ObservedInterval(from, sourceReport.observedAfter()),
+                                        sessions)
+                                .ifPresent(edges::add)));
         Set<TransactionId> reported = edges.stream()
                 .flatMap(edge -> Stream.of(edge.waiter(), edge.holder()))
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -173,13 +179,14 @@ final class WaitGraph {
 
     private Map<String, Holder> sessions() {
         Map<String, Holder> sessions = new HashMap<>();
-        reports.values().forEach(sourceReport -> sourceReport
-                .holds()
-                .forEach((hold, from) -> sessions.put(
-                        hold.server() + "/" + hold.pid(),
-                        new Holder(
-                                new TransactionId(hold.transaction()),
-                                new ObservedInterval(from, sourceReport.observedAfter())))));
+        reports.values()
+                .forEach(sourceReport -> sourceReport
+                        .holds()
+                        .forEach((hold, from) -> sessions.put(
+                                hold.server() + "/" + hold.pid(),
+                                new Holder(
+                                        new TransactionId(hold.transaction()),
+                                        new ObservedInterval(from, sourceReport.observedAfter())))));
         return sessions;
     }
 

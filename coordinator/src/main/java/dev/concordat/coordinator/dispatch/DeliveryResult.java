@@ -32,15 +32,13 @@ sealed interface DeliveryResult {
         Map<BranchKey, DeliveryResult> responses = new HashMap<>();
         for (Delivery delivery : deliveryCall.deliveries()) {
             BranchKey key = DeliveryCall.key(delivery);
-            DeliveryResult response =
-                    switch (result) {
-                        case CallResult.Responded responded ->
-                            read(deliveryCall.verb(), delivery.step(), results.get(key));
-                        case CallResult.Unusable unusable -> new Failed(unusable.reason(), false);
-                        case CallResult.NoResponse noResponse -> new Failed(noResponse.reason(), true);
-                        case CallResult.NotReached notReached -> new Failed(notReached.reason(), true);
-                        case CallResult.NotCalled notCalled -> new Failed(notCalled.reason(), false);
-                    };
+            DeliveryResult response = switch (result) {
+                case CallResult.Responded responded -> read(deliveryCall.verb(), delivery.step(), results.get(key));
+                case CallResult.Unusable unusable -> new Failed(unusable.reason(), false);
+                case CallResult.NoResponse noResponse -> new Failed(noResponse.reason(), true);
+                case CallResult.NotReached notReached -> new Failed(notReached.reason(), true);
+                case CallResult.NotCalled notCalled -> new Failed(notCalled.reason(), false);
+            };
             responses.put(key, response);
         }
         return responses;

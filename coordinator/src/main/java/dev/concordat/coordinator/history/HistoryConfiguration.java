@@ -107,12 +107,14 @@ class HistoryConfiguration extends AbstractJdbcConfiguration {
             InstantSource clock,
             MeterRegistry registry) {
         HistoryPurge purge = new HistoryPurge(historyPurging, settings.retention(), clock);
-        Gauge.builder("concordat.history.oldest.age.seconds", () -> purge.oldestAge()
-                        .toSeconds())
+        Gauge.builder(
+                        "concordat.history.oldest.age.seconds",
+                        () -> purge.oldestAge().toSeconds())
                 .description("Seconds since the oldest row of the history ended; 0 except on the leader")
                 .register(registry);
-        Gauge.builder("concordat.history.keep.seconds", () -> settings.retention()
-                        .toSeconds())
+        Gauge.builder(
+                        "concordat.history.keep.seconds",
+                        () -> settings.retention().toSeconds())
                 .description("The value of concordat.history.keep")
                 .register(registry);
         return HistoryPurgeLoop.start(purge, historyWriter::isActive);

@@ -104,15 +104,23 @@ record HistoryReader(JdbcClient database, JdbcAggregateOperations aggregates, Js
     ActionPage search(ActionSearch search) {
         return read(() -> {
             List<Criteria> criteria = new ArrayList<>();
-            add(criteria, search.timeRange().from(), from -> Criteria.where("doneAt")
-                    .greaterThanOrEquals(from));
-            add(criteria, search.timeRange().to(), to -> Criteria.where("doneAt")
-                    .lessThan(to));
-            add(criteria, search.operator(), operator -> Criteria.where("operator")
-                    .is(operator));
+            add(
+                    criteria,
+                    search.timeRange().from(),
+                    from -> Criteria.where("doneAt").greaterThanOrEquals(from));
+            add(
+                    criteria,
+                    search.timeRange().to(),
+                    to -> Criteria.where("doneAt").lessThan(to));
+            add(
+                    criteria,
+                    search.operator(),
+                    operator -> Criteria.where("operator").is(operator));
             add(criteria, search.action(), action -> Criteria.where("action").is(action));
-            add(criteria, search.transaction(), id -> Criteria.where("transaction")
-                    .is(id.value()));
+            add(
+                    criteria,
+                    search.transaction(),
+                    id -> Criteria.where("transaction").is(id.value()));
             add(criteria, search.after(), last -> Criteria.where("id").lessThan(last.value()));
             Query query = Query.query(Criteria.from(criteria))
                     .sort(Sort.by("id").descending())

@@ -57,15 +57,14 @@ final class LockCommandCodec {
     }
 
     static Command decode(Locking from) {
-        LockOperation operation =
-                switch (from.getOperationCase()) {
-                    case ACQUIRE_FOR_TRANSACTION -> decode(from.getAcquireForTransaction());
-                    case ACQUIRE_TIMED -> decode(from.getAcquireTimed());
-                    case RENEW -> decode(from.getRenew());
-                    case RELEASE -> decode(from.getRelease());
-                    case STOP_WAITING -> new LockOperation.StopWaiting();
-                    case OPERATION_NOT_SET -> throw ValueCodec.unknown("operation on locks");
-                };
+        LockOperation operation = switch (from.getOperationCase()) {
+            case ACQUIRE_FOR_TRANSACTION -> decode(from.getAcquireForTransaction());
+            case ACQUIRE_TIMED -> decode(from.getAcquireTimed());
+            case RENEW -> decode(from.getRenew());
+            case RELEASE -> decode(from.getRelease());
+            case STOP_WAITING -> new LockOperation.StopWaiting();
+            case OPERATION_NOT_SET -> throw ValueCodec.unknown("operation on locks");
+        };
         return new Command.Locking(from.getRequest(), operation);
     }
 

@@ -97,7 +97,8 @@ public final class NewWork {
                 && state.table().unfinished().stream()
                         .map(state.table()::find)
                         .anyMatch(transaction -> transaction != null
-                                && transaction.branches().anyMatch(branch -> branch.participant()
-                                        .equals(participant)));
+                                && transaction
+                                        .branches()
+                                        .anyMatch(branch -> branch.participant().equals(participant)));
     }
 }

@@ -65,10 +65,13 @@ public final class ProcessHalt implements Halt {
     public synchronized void halt(String reason, @Nullable Throwable cause) {
         try {
             AtomicBoolean stored = new AtomicBoolean();
-            Thread logThread = Thread.ofPlatform().daemon().name("halt-log").start(() -> LOGGER.atError()
-                    .setCause(cause)
-                    .addKeyValue("reason", reason)
-                    .log("Node halts"));
+            Thread logThread = Thread.ofPlatform()
+                    .daemon()
+                    .name("halt-log")
+                    .start(() -> LOGGER.atError()
+                            .setCause(cause)
+                            .addKeyValue("reason", reason)
+                            .log("Node halts"));
             Thread fileThread =
                     Thread.ofPlatform().daemon().name("halt-file").start(() -> stored.set(store(reason, cause)));
             for (int checks = 0;

@@ -93,8 +93,8 @@ final class LraQueryController {
     private static Stream<LraView> views(
             Stream<LraTree> trees, Predicate<LraStatus> filter, HttpServletRequest request) {
         LraAccess access = LraAccess.of(request);
-        return trees.flatMap(
-                tree -> LraView.allOf(tree, lra -> filter.test(lra.status()) && access.mayRead(tree, lra.id())));
+        return trees.flatMap(tree ->
+                LraView.allOf(tree, lra -> filter.test(lra.status()) && access.mayRead(tree, lra.id())));
     }
 
     private static ResponseEntity<List<LraView>> respond(Stream<LraView> views) {

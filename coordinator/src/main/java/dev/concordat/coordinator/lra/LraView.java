@@ -22,13 +22,12 @@ record LraView(
 
     private static LraView of(LraTree tree, Lra lra, Set<String> recovering) {
         long deadline = lra.deadline() == Lra.NEVER ? 0 : lra.deadline();
-        int httpStatus =
-                switch (lra.status()) {
-                    case ACTIVE -> 204;
-                    case CLOSING, CANCELLING -> 202;
-                    case CLOSED, CANCELLED -> 200;
-                    case FAILED_TO_CLOSE, FAILED_TO_CANCEL -> 412;
-                };
+        int httpStatus = switch (lra.status()) {
+            case ACTIVE -> 204;
+            case CLOSING, CANCELLING -> 202;
+            case CLOSED, CANCELLED -> 200;
+            case FAILED_TO_CLOSE, FAILED_TO_CANCEL -> 412;
+        };
         return new LraView(
                 tree.url(lra.id()),
                 lra.clientId(),

@@ -67,16 +67,15 @@ final class NestedLraController {
     }
 
     private static ResponseEntity<String> respond(Lra lra) {
-        String status =
-                switch (lra.status()) {
-                    case ACTIVE -> "Active";
-                    case CLOSING -> "Completing";
-                    case CLOSED -> "Completed";
-                    case FAILED_TO_CLOSE -> "FailedToComplete";
-                    case CANCELLING -> "Compensating";
-                    case CANCELLED -> "Compensated";
-                    case FAILED_TO_CANCEL -> "FailedToCompensate";
-                };
+        String status = switch (lra.status()) {
+            case ACTIVE -> "Active";
+            case CLOSING -> "Completing";
+            case CLOSED -> "Completed";
+            case FAILED_TO_CLOSE -> "FailedToComplete";
+            case CANCELLING -> "Compensating";
+            case CANCELLED -> "Compensated";
+            case FAILED_TO_CANCEL -> "FailedToCompensate";
+        };
         return LraHttp.text(200).body(status);
     }
 }

@@ -37,10 +37,13 @@ public final class FailedCallCleanup implements AppliedListener {
     /** Adds branches of a transaction whose begin this node has applied. Those beyond the limits are ignored. */
     public synchronized void add(TransactionId id, List<BranchSpec> branches) {
         if (!abortIfEnded(id, branches, view.applied()) && waiting.size() < MAX_TRANSACTIONS) {
-            waiting.merge(id, branches, (earlier, added) -> Stream.concat(earlier.stream(), added.stream())
-                    .distinct()
-                    .limit(Limits.MAX_BRANCHES)
-                    .toList());
+            waiting.merge(
+                    id,
+                    branches,
+                    (earlier, added) -> Stream.concat(earlier.stream(), added.stream())
+                            .distinct()
+                            .limit(Limits.MAX_BRANCHES)
+                            .toList());
         }
     }
 

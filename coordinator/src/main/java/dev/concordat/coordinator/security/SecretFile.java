@@ -25,10 +25,16 @@ public final class SecretFile implements Supplier<String> {
     private final ReloadingFile<String> token;
 
     private SecretFile(Path file, Function<String, String> parser, LongSupplier nanos) {
-        this.token = new ReloadingFile<>(file, MAX_BYTES, parser, nanos, () -> {}, problem -> LOGGER.atWarn()
-                .addKeyValue("file", file)
-                .addKeyValue("problem", problem)
-                .log("Could not use the file of a secret; the previous value stays in use"));
+        this.token = new ReloadingFile<>(
+                file,
+                MAX_BYTES,
+                parser,
+                nanos,
+                () -> {},
+                problem -> LOGGER.atWarn()
+                        .addKeyValue("file", file)
+                        .addKeyValue("problem", problem)
+                        .log("Could not use the file of a secret; the previous value stays in use"));
     }
 
     /**

@@ -194,21 +194,20 @@ final class DecisionRules {
         if (header.equals(abort.header()) || abort.isSaga() || abort.timeline().isSummary()) {
             return state.unchanged(abort);
         }
-        Decided named =
-                switch (abort) {
-                    case Aborting open ->
-                        new Aborting(header, open.reason(), open.decidedAt(), open.branches(), open.timeline());
-                    case Aborted ended ->
-                        new Aborted(
-                                header,
-                                ended.reason(),
-                                ended.decidedAt(),
-                                ended.completedAt(),
-                                ended.branches(),
-                                ended.timeline());
-                    case Committing committing -> committing;
-                    case Committed committed -> committed;
-                };
+        Decided named = switch (abort) {
+            case Aborting open ->
+                new Aborting(header, open.reason(), open.decidedAt(), open.branches(), open.timeline());
+            case Aborted ended ->
+                new Aborted(
+                        header,
+                        ended.reason(),
+                        ended.decidedAt(),
+                        ended.completedAt(),
+                        ended.branches(),
+                        ended.timeline());
+            case Committing committing -> committing;
+            case Committed committed -> committed;
+        };
         return new Transition(
                 state.withTable(state.table().put(named)),
                 new Reply.Accepted(named, false),

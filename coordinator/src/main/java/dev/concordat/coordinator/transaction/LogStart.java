@@ -58,14 +58,13 @@ public final class LogStart {
 
     /** Returns why the command must not be proposed, or null if it may. A restore's own limit applies in the state machine. */
     public static @Nullable Rejection refusalOf(CoordinatorState state, Command command) {
-        TransactionId id =
-                switch (command) {
-                    case Command.Begin begin -> begin.id();
-                    case Command.DecideCommit commit -> commit.id();
-                    case Command.DecideAbort abort -> abort.id();
-                    case Command.InquireExpired inquiry -> inquiry.id();
-                    default -> null;
-                };
+        TransactionId id = switch (command) {
+            case Command.Begin begin -> begin.id();
+            case Command.DecideCommit commit -> commit.id();
+            case Command.DecideAbort abort -> abort.id();
+            case Command.InquireExpired inquiry -> inquiry.id();
+            default -> null;
+        };
         if (id == null || !isPrecededBy(state, id) || state.table().mayBeLost(id)) {
             return null;
         }

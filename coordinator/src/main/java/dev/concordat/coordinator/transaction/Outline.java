@@ -46,11 +46,10 @@ public record Outline(
     }
 
     static Outline of(Finished finished, boolean keepsAbortDetail) {
-        AbortReason reason =
-                switch (finished) {
-                    case Committed committed -> null;
-                    case Aborted aborted -> aborted.reason();
-                };
+        AbortReason reason = switch (finished) {
+            case Committed committed -> null;
+            case Aborted aborted -> aborted.reason();
+        };
         return new Outline(
                 finished.header().name(),
                 finished.header().owner(),

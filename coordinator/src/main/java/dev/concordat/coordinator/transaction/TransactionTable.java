@@ -349,17 +349,16 @@ public record TransactionTable(
      * may be ahead and a forgotten id must be too old to be decided again (I6).
      */
     private static @Nullable DueEntry defaultRetentionStart(GlobalTransaction transaction) {
-        LogTime endedAt =
-                switch (transaction) {
-                    case Active active -> null;
-                    case Committing committing -> null;
-                    // A presumed abort would cancel the open steps in any order (R16).
-                    case Aborting aborting ->
-                        aborting.branches().anyMatch(branch -> branch.isStep() && branch.isOpen())
-                                ? null
-                                : aborting.decidedAt();
-                    case Finished finished -> finished.completedAt();
-                };
+        LogTime endedAt = switch (transaction) {
+            case Active active -> null;
+            case Committing committing -> null;
+            // A presumed abort would cancel the open steps in any order (R16).
+            case Aborting aborting ->
+                aborting.branches().anyMatch(branch -> branch.isStep() && branch.isOpen())
+                        ? null
+                        : aborting.decidedAt();
+            case Finished finished -> finished.completedAt();
+        };
         if (endedAt == null || transaction.branches().anyResolved()) {
             return null;
         }

@@ -31,18 +31,21 @@ class ContrastTest {
 
     static Stream<Pair> pairs() {
         List<String> grounds = List.of("ground", "surface", "sunken");
-        return Stream.of("light", "dark").flatMap(theme -> Stream.of(
-                        grounds.stream()
-                                .flatMap(back -> Stream.of("text", "muted", "accent", "good", "info", "warn", "bad")
-                                        .map(front -> new Pair(theme, front, back, TEXT))),
-                        Stream.of("ground", "surface").map(back -> new Pair(theme, "edge", back, SHAPE)),
-                        Stream.of("text", "muted", "accent", "warn")
-                                .map(front -> new Pair(theme, front, "warn-soft", TEXT)),
-                        Stream.of("text", "muted", "accent", "bad")
-                                .map(front -> new Pair(theme, front, "bad-soft", TEXT)),
-                        Stream.of(
-                                new Pair(theme, "on-accent", "accent", TEXT), new Pair(theme, "surface", "bad", TEXT)))
-                .flatMap(pairs -> pairs));
+        return Stream.of("light", "dark")
+                .flatMap(theme -> Stream.of(
+                                grounds.stream()
+                                        .flatMap(back -> Stream.of(
+                                                        "text", "muted", "accent", "good", "info", "warn", "bad")
+                                                .map(front -> new Pair(theme, front, back, TEXT))),
+                                Stream.of("ground", "surface").map(back -> new Pair(theme, "edge", back, SHAPE)),
+                                Stream.of("text", "muted", "accent", "warn")
+                                        .map(front -> new Pair(theme, front, "warn-soft", TEXT)),
+                                Stream.of("text", "muted", "accent", "bad")
+                                        .map(front -> new Pair(theme, front, "bad-soft", TEXT)),
+                                Stream.of(
+                                        new Pair(theme, "on-accent", "accent", TEXT),
+                                        new Pair(theme, "surface", "bad", TEXT)))
+                        .flatMap(pairs -> pairs));
     }
 
     @ParameterizedTest(name = "{0}")

@@ -53,13 +53,18 @@ final class CutRun {
                 .map(name -> CutFixtures.register(name, name, name))
                 .toList();
         CLUSTERS.forEach(cluster -> leaders.add(new CutLeader(this, cluster, 1, leases, new LinkedHashSet<>())));
-        repeat(30, () -> leaders.get(random.nextInt(2))
-                .propose(CutFixtures.commit(sequence++, CutFixtures.branch("1", "a"), CutFixtures.branch("2", "b"))));
-        repeat(6, () -> leaders.get(random.nextInt(2))
-                .propose(CutFixtures.commit(
-                        sequence++,
-                        CutFixtures.branch("1", oneIn(2) ? "a" : UNREGISTERED + "a"),
-                        CutFixtures.branch("2", UNREGISTERED + "b"))));
+        repeat(
+                30,
+                () -> leaders.get(random.nextInt(2))
+                        .propose(CutFixtures.commit(
+                                sequence++, CutFixtures.branch("1", "a"), CutFixtures.branch("2", "b"))));
+        repeat(
+                6,
+                () -> leaders.get(random.nextInt(2))
+                        .propose(CutFixtures.commit(
+                                sequence++,
+                                CutFixtures.branch("1", oneIn(2) ? "a" : UNREGISTERED + "a"),
+                                CutFixtures.branch("2", UNREGISTERED + "b"))));
         repeat(10, this::beginRead);
         repeat(2, () -> databases.get(random.nextInt(2)).restart());
         repeat(3, () -> {
@@ -92,8 +97,9 @@ final class CutRun {
 
     private void take(Consumer<CutView> then, GateView... gates) {
         leaders.getFirst()
-                .call(CutFixtures.take(CutFixtures.BOTH, gates), response -> Optional.ofNullable(response.cut())
-                        .ifPresent(then));
+                .call(
+                        CutFixtures.take(CutFixtures.BOTH, gates),
+                        response -> Optional.ofNullable(response.cut()).ifPresent(then));
     }
 
     private void openGate(String id, GateView gate, Runnable ifValid) {

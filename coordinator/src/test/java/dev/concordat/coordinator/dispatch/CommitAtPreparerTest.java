@@ -42,8 +42,10 @@ class CommitAtPreparerTest {
     }
 
     private void deliver(TransactionId id) {
-        assertThat(core.applied().table().find(id)).isInstanceOfSatisfying(Undelivered.class, open -> open.deliveries()
-                .forEach(delivery -> plan.deliver(delivery, core.now)));
+        assertThat(core.applied().table().find(id))
+                .isInstanceOfSatisfying(
+                        Undelivered.class,
+                        open -> open.deliveries().forEach(delivery -> plan.deliver(delivery, core.now)));
     }
 
     private List<DeliveryCall> callsAfter(long millis) {

@@ -47,8 +47,9 @@ class DeliveryResultTest {
     void abortOfAnOrdinaryBranchIsRetriedAfterAHazard() {
         assertResult(Decision.COMMIT, response("hazard", "gone")).isEqualTo(new DeliveryResult.Hazard("gone"));
         assertResult(Decision.ABORT, response("hazard", "gone"))
-                .isInstanceOfSatisfying(DeliveryResult.Failed.class, failed -> assertThat(failed.reason())
-                        .startsWith("retry: gone"));
+                .isInstanceOfSatisfying(
+                        DeliveryResult.Failed.class,
+                        failed -> assertThat(failed.reason()).startsWith("retry: gone"));
     }
 
     @Test

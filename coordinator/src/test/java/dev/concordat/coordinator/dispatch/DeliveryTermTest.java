@@ -58,9 +58,11 @@ class DeliveryTermTest {
 
         term.onApplied(delivered(id), core.now);
 
-        assertThat(calls(term)).singleElement().satisfies(deliveryCall -> assertThat(deliveryCall.branches())
-                .extracting(BranchKey::transaction)
-                .containsExactly(id));
+        assertThat(calls(term))
+                .singleElement()
+                .satisfies(deliveryCall -> assertThat(deliveryCall.branches())
+                        .extracting(BranchKey::transaction)
+                        .containsExactly(id));
     }
 
     @Test
@@ -216,9 +218,11 @@ class DeliveryTermTest {
 
         List<DeliveryCall> calls = calls(term);
 
-        assertThat(calls).singleElement().satisfies(deliveryCall -> assertThat(deliveryCall.branches())
-                .extracting(BranchKey::transaction)
-                .containsExactly(inFlight, fresh));
+        assertThat(calls)
+                .singleElement()
+                .satisfies(deliveryCall -> assertThat(deliveryCall.branches())
+                        .extracting(BranchKey::transaction)
+                        .containsExactly(inFlight, fresh));
         assertThat(term.size()).as("read meanwhile").isEqualTo(2 * BacklogScan.CHUNK_SIZE + 1);
         assertThat(term.wakeAt()).as("the rest is read without a pause").isLessThanOrEqualTo(core.now);
     }
@@ -258,9 +262,11 @@ class DeliveryTermTest {
         term.reload(core.applied(), core.now);
 
         assertThat(calls(term)).isEmpty();
-        assertThat(calls(term)).singleElement().satisfies(deliveryCall -> assertThat(deliveryCall.branches())
-                .extracting(BranchKey::transaction)
-                .containsExactly(old));
+        assertThat(calls(term))
+                .singleElement()
+                .satisfies(deliveryCall -> assertThat(deliveryCall.branches())
+                        .extracting(BranchKey::transaction)
+                        .containsExactly(old));
     }
 
     @Test

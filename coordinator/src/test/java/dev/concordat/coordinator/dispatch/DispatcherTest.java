@@ -149,9 +149,10 @@ class DispatcherTest {
 
         core.commit(prepared("1", "bank-a"), prepared("2", "bank-b"));
 
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(core.submitted(Command.Acknowledge.class))
-                .extracting(done -> done.branch().value())
-                .containsExactly("2"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(core.submitted(Command.Acknowledge.class))
+                        .extracting(done -> done.branch().value())
+                        .containsExactly("2"));
     }
 
     @Test
@@ -332,8 +333,10 @@ class DispatcherTest {
 
         Reply reported = watched(id, prepared("1", "bank-a"), prepared("2", "bank-b"));
 
-        assertThat(reported).isInstanceOfSatisfying(Reply.Accepted.class, accepted -> assertThat(accepted.transaction())
-                .isInstanceOf(Committed.class));
+        assertThat(reported)
+                .isInstanceOfSatisfying(
+                        Reply.Accepted.class,
+                        accepted -> assertThat(accepted.transaction()).isInstanceOf(Committed.class));
         assertThat(core.applied().table().find(id)).isInstanceOf(Committing.class);
         assertThat(watch.isWatched(id)).isFalse();
     }
@@ -346,8 +349,10 @@ class DispatcherTest {
 
         Reply reported = watched(core.id(), prepared("1", "bank-b"), prepared("2", "bank-a"));
 
-        assertThat(reported).isInstanceOfSatisfying(Reply.Accepted.class, accepted -> assertThat(accepted.transaction())
-                .isInstanceOf(Committing.class));
+        assertThat(reported)
+                .isInstanceOfSatisfying(
+                        Reply.Accepted.class,
+                        accepted -> assertThat(accepted.transaction()).isInstanceOf(Committing.class));
     }
 
     @Test
@@ -367,9 +372,10 @@ class DispatcherTest {
 
         core.commit(prepared("1", "bank-x"));
 
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(core.submitted(Command.ReportFailure.class))
-                .singleElement()
-                .satisfies(failure -> assertThat(failure.error()).contains("no instance")));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(core.submitted(Command.ReportFailure.class))
+                        .singleElement()
+                        .satisfies(failure -> assertThat(failure.error()).contains("no instance")));
         assertThat(gateway.sent).isEmpty();
     }
 

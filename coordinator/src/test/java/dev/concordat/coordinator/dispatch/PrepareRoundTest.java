@@ -158,8 +158,10 @@ class PrepareRoundTest {
         assertThat(result).isInstanceOf(RoundResult.Unanimous.class);
         assertThat(result.votes()).hasSize(4);
         assertThat(gateway.sent)
-                .extracting(ParticipantCall::address, ParticipantCall::instance, sent -> sent.branches()
-                        .size())
+                .extracting(
+                        ParticipantCall::address,
+                        ParticipantCall::instance,
+                        sent -> sent.branches().size())
                 .containsExactlyInAnyOrder(tuple("http://localhost:3", "2", 3), tuple("http://localhost:2", null, 1));
     }
 

@@ -102,8 +102,10 @@ class RestartedCalleeTest {
 
     private TransactionId commitPreparedBy(String instance) {
         TransactionId id = core.commit(FakeCore.held("1", "bank", instance, Vote.PREPARED));
-        assertThat(core.applied().table().find(id)).isInstanceOfSatisfying(Undelivered.class, open -> open.deliveries()
-                .forEach(delivery -> plan.deliver(delivery, core.now)));
+        assertThat(core.applied().table().find(id))
+                .isInstanceOfSatisfying(
+                        Undelivered.class,
+                        open -> open.deliveries().forEach(delivery -> plan.deliver(delivery, core.now)));
         return id;
     }
 

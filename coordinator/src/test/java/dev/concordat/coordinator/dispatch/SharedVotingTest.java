@@ -79,8 +79,10 @@ class SharedVotingTest {
                 .toList());
 
         assertThat(orders(plan, 256))
-                .extracting(ParticipantCall::address, ParticipantCall::instance, order -> order.branches()
-                        .size())
+                .extracting(
+                        ParticipantCall::address,
+                        ParticipantCall::instance,
+                        order -> order.branches().size())
                 .containsExactlyInAnyOrder(tuple(A1, "1", 10), tuple(A2, "2", 10), tuple(B1, "1", 20));
     }
 

@@ -24,9 +24,11 @@ class VoteCountTest {
         RoundResult result = count.record(voted(TWO, Vote.READ_ONLY));
 
         assertThat(result)
-                .isInstanceOfSatisfying(RoundResult.Unanimous.class, unanimous -> assertThat(unanimous.votes())
-                        .containsEntry(ONE, Vote.PREPARED)
-                        .containsEntry(TWO, Vote.READ_ONLY));
+                .isInstanceOfSatisfying(
+                        RoundResult.Unanimous.class,
+                        unanimous -> assertThat(unanimous.votes())
+                                .containsEntry(ONE, Vote.PREPARED)
+                                .containsEntry(TWO, Vote.READ_ONLY));
     }
 
     @Test
@@ -52,8 +54,9 @@ class VoteCountTest {
         count.record(voted(ONE, Vote.PREPARED));
 
         assertThat(count.record(voted(TWO, Vote.REFUSED)))
-                .isInstanceOfSatisfying(RoundResult.Failed.class, failed -> assertThat(failed.detail())
-                        .isEqualTo("branch 2 refused"));
+                .isInstanceOfSatisfying(
+                        RoundResult.Failed.class,
+                        failed -> assertThat(failed.detail()).isEqualTo("branch 2 refused"));
     }
 
     @Test

@@ -63,9 +63,10 @@ class LinksTest {
 
     @Test
     void everyLinkInMarkdownLeadsToAFileAndAHeading() {
-        assertThat(markdown().flatMap(page -> matches(LINK, rendered(page))
-                        .filter(link -> !exists(page, link.group(1)))
-                        .map(link -> ROOT.relativize(page) + ": " + link.group(1))))
+        assertThat(markdown()
+                        .flatMap(page -> matches(LINK, rendered(page))
+                                .filter(link -> !exists(page, link.group(1)))
+                                .map(link -> ROOT.relativize(page) + ": " + link.group(1))))
                 .isEmpty();
     }
 
@@ -156,10 +157,12 @@ class LinksTest {
     }
 
     private String rendered(Path page) {
-        return renderedFiles.computeIfAbsent(page, unused -> HtmlRenderer.builder()
-                .extensions(EXTENSIONS)
-                .build()
-                .render(Parser.builder().extensions(EXTENSIONS).build().parse(read(page))));
+        return renderedFiles.computeIfAbsent(
+                page,
+                unused -> HtmlRenderer.builder()
+                        .extensions(EXTENSIONS)
+                        .build()
+                        .render(Parser.builder().extensions(EXTENSIONS).build().parse(read(page))));
     }
 
     private Stream<Path> markdown() {

@@ -193,7 +193,8 @@ class SilenceRuleTest {
             beat(5);
         });
 
-        assertThat(aborts).hasSize(SilenceRule.CAPACITY - 1).noneMatch(abort -> abort.id()
-                .equals(ID));
+        assertThat(aborts)
+                .hasSize(SilenceRule.CAPACITY - 1)
+                .noneMatch(abort -> abort.id().equals(ID));
     }
 }

@@ -510,8 +510,9 @@ class HistoryIT {
         TransactionId after = null;
         do {
             HistoryPage page = site.reader().search(all(500, after));
-            page.items().forEach(item -> assertThat(read.add(item.view().transaction()))
-                    .isTrue());
+            page.items()
+                    .forEach(item ->
+                            assertThat(read.add(item.view().transaction())).isTrue());
             after = page.next() == null ? null : TransactionId.parse(page.next());
         } while (after != null);
         assertThat(read).isEqualTo(ended);

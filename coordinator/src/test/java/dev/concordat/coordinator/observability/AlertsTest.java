@@ -26,10 +26,11 @@ class AlertsTest {
                 .map(line -> line.substring(4).toLowerCase(Locale.ROOT).replace(' ', '-'))
                 .toList();
 
-        assertThat(Monitoring.alerts()).hasSizeGreaterThan(5).allSatisfy(alert -> assertThat(
-                        alert.runbook().replaceFirst(".*/concordat/docs/runbook.md#", ""))
-                .as(alert.name())
-                .isIn(anchors));
+        assertThat(Monitoring.alerts())
+                .hasSizeGreaterThan(5)
+                .allSatisfy(alert -> assertThat(alert.runbook().replaceFirst(".*/concordat/docs/runbook.md#", ""))
+                        .as(alert.name())
+                        .isIn(anchors));
         assertThat(Monitoring.alerts().stream().map(Alert::runbook).distinct()).hasSize(anchors.size());
     }
 

@@ -66,8 +66,11 @@ class LimitsIT {
             node.sendAll(
                     1_000,
                     16,
-                    i -> register(node, "large", i, joined(256, k -> "{'id':'%s','name':'db'}"
-                            .formatted(k == 255 ? "shared" : i + "x" + k))));
+                    i -> register(
+                            node,
+                            "large",
+                            i,
+                            joined(256, k -> "{'id':'%s','name':'db'}".formatted(k == 255 ? "shared" : i + "x" + k))));
             // The log's start takes one name.
             node.sendAll(9_998, 32, i -> register(node, "p" + i, 0, ""));
 

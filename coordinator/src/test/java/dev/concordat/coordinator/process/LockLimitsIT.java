@@ -75,9 +75,11 @@ class LockLimitsIT {
         List<String> ids = ids(4_097);
         try (LoadedNode node = new LoadedNode(directory, "2g")) {
             node.sendAll(ids.size(), 16, i -> lock(node, ids.get(i), names("own" + i, 1)));
-            List<CompletableFuture<String>> waiters = queue(node, ids.subList(1, ids.size()), i -> Stream.concat(
-                            names("free" + i / 1_024, 62).stream(), names("own" + i, 1).stream())
-                    .toList());
+            List<CompletableFuture<String>> waiters = queue(
+                    node,
+                    ids.subList(1, ids.size()),
+                    i -> Stream.concat(names("free" + i / 1_024, 62).stream(), names("own" + i, 1).stream())
+                            .toList());
             assertThat(lock(node, NodeProcess.identifier(), names("own7", 1)))
                     .startsWith("503")
                     .contains("4,096");
@@ -187,8 +189,10 @@ class LockLimitsIT {
     }
 
     private static void awaitWaiters(LoadedNode node, long count) {
-        Awaitility.await().atMost(LIMIT).untilAsserted(() -> assertThat(node.process.metric("concordat_locks_waiting"))
-                .isEqualTo(count));
+        Awaitility.await()
+                .atMost(LIMIT)
+                .untilAsserted(() -> assertThat(node.process.metric("concordat_locks_waiting"))
+                        .isEqualTo(count));
     }
 
     private static List<String> ids(int count) {

@@ -102,12 +102,14 @@ class RollingUpgradeIT {
         nodes = cluster;
         cluster.start(1, older);
         cluster.start(2, older);
-        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(cluster.get(1, READINESS))
-                .contains("n2 (version", "n3 (version"));
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(cluster.get(1, READINESS)).contains("n2 (version", "n3 (version"));
         cluster.start(0, null);
 
-        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(cluster.get(0, READINESS))
-                .contains("level-too-low"));
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(cluster.get(0, READINESS)).contains("level-too-low"));
         assertThat(cluster.send(0, "PUT", "/v1/locks/a", LOCK))
                 .contains("/concordat/problems/unavailable", "level " + FeatureLevels.FLOOR + " is required")
                 .contains("Upgrade n2 (version", "n3 (version");
@@ -115,14 +117,17 @@ class RollingUpgradeIT {
 
         cluster.stop(1);
         cluster.start(1, null);
-        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(cluster.get(1, READINESS))
-                .contains("Upgrade n3 (version"));
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(cluster.get(1, READINESS)).contains("Upgrade n3 (version"));
         cluster.stop(2);
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(cluster.send(0, "DELETE", "/v1/cluster/members/n3", ""))
-                .contains("\"members\""));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(cluster.send(0, "DELETE", "/v1/cluster/members/n3", ""))
+                        .contains("\"members\""));
 
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(cluster.send(0, "PUT", "/v1/locks/a", LOCK))
-                .contains("\"token\":"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(cluster.send(0, "PUT", "/v1/locks/a", LOCK)).contains("\"token\":"));
     }
 
     @Test
@@ -132,9 +137,10 @@ class RollingUpgradeIT {
         nodes = cluster;
         cluster.start(0, null);
         cluster.start(1, null);
-        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(
-                        cluster.send(0, "PUT", "/v1/locks/a", LOCK))
-                .contains("\"token\":"));
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() ->
+                        assertThat(cluster.send(0, "PUT", "/v1/locks/a", LOCK)).contains("\"token\":"));
 
         assertThat(cluster.runUntilExit(2, older)).isNotZero();
 

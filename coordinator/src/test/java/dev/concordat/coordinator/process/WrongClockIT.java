@@ -173,8 +173,9 @@ class WrongClockIT {
     }
 
     private static void awaitResponse(Callable<String> request, String pattern) {
-        await().atMost(LIMIT).pollDelay(Duration.ZERO).untilAsserted(() -> assertThat(request.call())
-                .containsPattern(pattern));
+        await().atMost(LIMIT)
+                .pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(request.call()).containsPattern(pattern));
     }
 
     private static String newId() {

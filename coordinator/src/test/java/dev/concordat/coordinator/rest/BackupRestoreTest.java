@@ -122,15 +122,16 @@ class BackupRestoreTest {
                 "--concordat.restore.from=" + backup,
                 "--concordat.restore.lost-until=" + lostUntil,
                 "--concordat.raft.generation=2")) {
-            Awaitility.await().atMost(Duration.ofSeconds(9)).untilAsserted(() -> assertThat(
-                            node.get("/actuator/health/readiness")
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(9))
+                    .untilAsserted(() -> assertThat(node.get("/actuator/health/readiness")
                                     .json()
                                     .path("components")
                                     .path("log")
                                     .path("details")
                                     .path("condition")
                                     .asString(""))
-                    .isEqualTo("restored"));
+                            .isEqualTo("restored"));
             assertThat(node.get("/actuator/health/readiness").status()).isEqualTo(503);
             Response begun = node.post("/v1/transactions", "{}");
             assertThat(begun.status()).isEqualTo(503);

@@ -118,9 +118,10 @@ class CommitsTest {
         List<JsonNode> repeated = commit("client", Stream.of(one(node.newId()), one(first), one(first)));
 
         assertThat(alone.text("decidedAt")).isEqualTo(body);
-        assertThat(repeated.subList(1, 3)).allSatisfy(response -> assertThat(
-                        response.path("body").path("decidedAt").asString())
-                .isEqualTo(body));
+        assertThat(repeated.subList(1, 3))
+                .allSatisfy(response -> assertThat(
+                                response.path("body").path("decidedAt").asString())
+                        .isEqualTo(body));
     }
 
     private static Response postAwaiting(String path, String body) {

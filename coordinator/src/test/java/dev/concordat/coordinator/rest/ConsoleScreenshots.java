@@ -200,13 +200,12 @@ class ConsoleScreenshots {
             try (View view = browser.open("", appearance.options())) {
                 Page page = view.page();
                 for (String name : pages) {
-                    String address =
-                            switch (name) {
-                                case "overview" -> "";
-                                case "transaction" -> "/transactions/" + stuck;
-                                case "saga" -> "/transactions/" + saga;
-                                default -> "/" + name;
-                            };
+                    String address = switch (name) {
+                        case "overview" -> "";
+                        case "transaction" -> "/transactions/" + stuck;
+                        case "saga" -> "/transactions/" + saga;
+                        default -> "/" + name;
+                    };
                     page.navigate(base + "/console" + address);
                     assertThat(page.getByRole(AriaRole.HEADING, new Page.GetByRoleOptions().setLevel(1)))
                             .isVisible();

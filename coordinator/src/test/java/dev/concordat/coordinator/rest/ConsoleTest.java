@@ -459,10 +459,11 @@ class ConsoleTest {
     @Test
     void resolutionAgainstTheDecisionIsNotShownAsFullyCommitted() {
         String id = commit("partially applied", "ledger");
-        await().atMost(Duration.ofSeconds(20)).until(() -> call("GET", "/v1/transactions/" + id, "")
-                .response()
-                .body()
-                .contains("hazard"));
+        await().atMost(Duration.ofSeconds(20))
+                .until(() -> call("GET", "/v1/transactions/" + id, "")
+                        .response()
+                        .body()
+                        .contains("hazard"));
         call(
                 "POST",
                 "/v1/transactions/" + id + "/branches/1/resolve",
@@ -699,8 +700,9 @@ class ConsoleTest {
 
             assertThat(page.getByLabel("Nodes")).containsText("10 behind");
             page.getByText("Make leader …").click();
-            Request sent = page.waitForRequest("**/v1/cluster/leader", () -> page.getByText("Transfer leadership to n2")
-                    .click());
+            Request sent = page.waitForRequest(
+                    "**/v1/cluster/leader",
+                    () -> page.getByText("Transfer leadership to n2").click());
 
             assertThat(sent.postData()).isEqualTo("{\"node\":\"n2\"}");
             assertThat(page.locator(".toast")).containsText("n2 leads now.");

@@ -44,8 +44,9 @@ class CutApiTest {
         for (CoordinatorNode member : CoordinatorNode.cluster(List.of("n1", "n2", "n3"), directory)) {
             NODES.add(RunningNode.startUnready(member));
         }
-        await().atMost(TIMEOUT).until(() -> NODES.stream()
-                .allMatch(node -> node.log().applied().nodes().level() == FeatureLevels.supported()));
+        await().atMost(TIMEOUT)
+                .until(() -> NODES.stream()
+                        .allMatch(node -> node.log().applied().nodes().level() == FeatureLevels.supported()));
     }
 
     @AfterAll
@@ -106,8 +107,9 @@ class CutApiTest {
     @Test
     void participantWithoutConsentGetsNoOrder() {
         try (CountingParticipant silent = new CountingParticipant(NODES.get(0), "silent", false)) {
-            Response rejected = eventually(() -> cut(NODES.get(1), "silent"), response -> response.text("detail")
-                    .contains("'silent' has not consented"));
+            Response rejected = eventually(
+                    () -> cut(NODES.get(1), "silent"),
+                    response -> response.text("detail").contains("'silent' has not consented"));
 
             assertThat(rejected.slug()).isEqualTo("cut-unavailable");
             assertThat(silent.openSnapshots).isEmpty();

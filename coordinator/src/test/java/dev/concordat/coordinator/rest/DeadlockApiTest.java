@@ -92,13 +92,18 @@ class DeadlockApiTest {
         assertThat(victim.json().path("branches").findValuesAsString("participant"))
                 .containsExactly("bank-a");
         assertThat(next().get("/v1/transactions/" + ids.getFirst()).status()).isEqualTo(404);
-        assertThat(nodes).allSatisfy(node -> assertThat(node.get("/v1/deadlocks")
-                        .json()
-                        .path("items")
-                        .path(0)
-                        .path("cycle")
-                        .asString())
-                .contains(ids.getFirst().value(), ids.getLast().value(), "account in bank-a", "account in bank-b"));
+        assertThat(nodes)
+                .allSatisfy(node -> assertThat(node.get("/v1/deadlocks")
+                                .json()
+                                .path("items")
+                                .path(0)
+                                .path("cycle")
+                                .asString())
+                        .contains(
+                                ids.getFirst().value(),
+                                ids.getLast().value(),
+                                "account in bank-a",
+                                "account in bank-b"));
     }
 
     @Test

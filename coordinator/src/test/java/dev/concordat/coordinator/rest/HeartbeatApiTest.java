@@ -69,17 +69,19 @@ class HeartbeatApiTest {
     void everyNodeKnowsWhichListenersHaveRun() {
         String call = "{\"transaction\":\"" + nodes.getFirst().newId() + "\",\"branch\":\"1.000a\"}";
         String query = "{\"finished\":[],\"awaited\":[" + call + "]}";
-        assertThat(nodes).noneMatch(node -> node.post("/v1/listeners", query)
-                .json()
-                .path("complete")
-                .asBoolean());
+        assertThat(nodes)
+                .noneMatch(node -> node.post("/v1/listeners", query)
+                        .json()
+                        .path("complete")
+                        .asBoolean());
 
         next().post("/v1/listeners", "{\"finished\":[" + call + "],\"awaited\":[]}");
 
-        assertThat(nodes).allMatch(node -> node.post("/v1/listeners", query)
-                .json()
-                .path("complete")
-                .asBoolean());
+        assertThat(nodes)
+                .allMatch(node -> node.post("/v1/listeners", query)
+                        .json()
+                        .path("complete")
+                        .asBoolean());
     }
 
     @Test

@@ -89,10 +89,13 @@ class HistoryApiIT {
         assertThat(away.response().headers().firstValue("Retry-After")).isPresent();
         assertThat(node.get("/actuator/health/readiness").status()).isEqualTo(200);
         // The status changes when the background writer's first attempt has failed.
-        Response health = await().atMost(TIMEOUT).until(() -> node.get("/actuator/health"), found -> found.json()
-                .at("/components/history/status")
-                .asString()
-                .equals("UNKNOWN"));
+        Response health = await().atMost(TIMEOUT)
+                .until(
+                        () -> node.get("/actuator/health"),
+                        found -> found.json()
+                                .at("/components/history/status")
+                                .asString()
+                                .equals("UNKNOWN"));
         assertThat(health.text("status")).isEqualTo("UP");
     }
 

@@ -241,9 +241,11 @@ class HistoryLoadIT {
         String next = "";
         do {
             Response page = node.get("/v1/history?status=committed&limit=500" + next);
-            page.json().path("items").forEach(item -> assertThat(
-                            found.add(item.path("transaction").asString()))
-                    .isTrue());
+            page.json()
+                    .path("items")
+                    .forEach(item -> assertThat(
+                                    found.add(item.path("transaction").asString()))
+                            .isTrue());
             next = page.text("next").isEmpty() ? "" : "&after=" + page.text("next");
         } while (!next.isEmpty());
         return found;

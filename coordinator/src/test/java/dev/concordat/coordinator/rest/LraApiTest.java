@@ -427,14 +427,15 @@ class LraApiTest {
     }
 
     private static void awaitGauges(int recovering, int blocked, int failed) {
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(250)).untilAsserted(() -> assertThat(
-                        get("bob", "/actuator/prometheus")
+        await().atMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(250))
+                .untilAsserted(() -> assertThat(get("bob", "/actuator/prometheus")
                                 .lines()
                                 .filter(line -> line.startsWith("concordat_lras_"))
                                 .collect(Collectors.joining(",")))
-                .containsPattern("recovering\\S* " + recovering)
-                .containsPattern("blocked\\S* " + blocked)
-                .containsPattern("failed\\S* " + failed));
+                        .containsPattern("recovering\\S* " + recovering)
+                        .containsPattern("blocked\\S* " + blocked)
+                        .containsPattern("failed\\S* " + failed));
     }
 
     private String rawJoin(String lra, String header) {

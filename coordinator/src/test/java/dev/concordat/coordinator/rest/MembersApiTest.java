@@ -65,19 +65,20 @@ class MembersApiTest {
                     .containsSubsequence(
                             tuple("seat-standby", "n2"), tuple("hand-over", "n2"), tuple("seat-voter", "n2"))
                     .endsWith(tuple("remove-member", "n2"));
-            await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(n1.get("/v1/actions")
-                            .json()
-                            .path("items")
-                            .valueStream()
-                            .map(item -> item.path("action").asString() + " "
-                                    + item.path("result").asString()))
-                    .containsExactly(
-                            "remove-member done",
-                            "seat-voter refused",
-                            "hand-over done",
-                            "seat-voter done",
-                            "hand-over refused",
-                            "seat-standby done"));
+            await().atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThat(n1.get("/v1/actions")
+                                    .json()
+                                    .path("items")
+                                    .valueStream()
+                                    .map(item -> item.path("action").asString() + " "
+                                            + item.path("result").asString()))
+                            .containsExactly(
+                                    "remove-member done",
+                                    "seat-voter refused",
+                                    "hand-over done",
+                                    "seat-voter done",
+                                    "hand-over refused",
+                                    "seat-standby done"));
             assertThat(n1.get("/v1/actions?limit=1")
                             .json()
                             .path("items")

@@ -109,10 +109,11 @@ class OpenApiTest {
         Set<String> keywords = Set.of("status", "state", "vote", "decision", "outcome", "result", "role", "kind");
         List<String> plain = new ArrayList<>();
 
-        schemas.properties().forEach(schema -> schema.getValue().path("properties").properties().stream()
-                .filter(field -> keywords.contains(field.getKey())
-                        && field.getValue().path("type").asString("").equals("string"))
-                .forEach(field -> plain.add(schema.getKey() + "." + field.getKey())));
+        schemas.properties()
+                .forEach(schema -> schema.getValue().path("properties").properties().stream()
+                        .filter(field -> keywords.contains(field.getKey())
+                                && field.getValue().path("type").asString("").equals("string"))
+                        .forEach(field -> plain.add(schema.getKey() + "." + field.getKey())));
 
         assertThat(plain).isEmpty();
     }

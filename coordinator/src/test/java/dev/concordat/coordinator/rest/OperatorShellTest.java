@@ -104,12 +104,13 @@ class OperatorShellTest {
         private void respond(HttpExchange exchange) throws IOException {
             JsonNode call = JSON.readTree(exchange.getRequestBody().readAllBytes());
             StringBuilder results = new StringBuilder();
-            call.path("branches").forEach(branch -> results.append(results.isEmpty() ? "" : ",")
-                    .append("{\"transaction\":\"%s\",\"branch\":\"%s\",\"result\":\"%s\",\"detail\":\"no row\"}"
-                            .formatted(
-                                    branch.path("transaction").asString(),
-                                    branch.path("branch").asString(),
-                                    result)));
+            call.path("branches")
+                    .forEach(branch -> results.append(results.isEmpty() ? "" : ",")
+                            .append("{\"transaction\":\"%s\",\"branch\":\"%s\",\"result\":\"%s\",\"detail\":\"no row\"}"
+                                    .formatted(
+                                            branch.path("transaction").asString(),
+                                            branch.path("branch").asString(),
+                                            result)));
             byte[] body = ("{\"results\":[" + results + "]}").getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().add("Content-Type", "application/json");
             exchange.sendResponseHeaders(200, body.length);
@@ -164,13 +165,15 @@ class OperatorShellTest {
     }
 
     private static void awaitState(String transaction, String state) {
-        Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> run("show", transaction, "--json")
-                .json()
-                .path("branches")
-                .path(0)
-                .path("state")
-                .asString("")
-                .equals(state));
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(20))
+                .until(() -> run("show", transaction, "--json")
+                        .json()
+                        .path("branches")
+                        .path(0)
+                        .path("state")
+                        .asString("")
+                        .equals(state));
     }
 
     @Test
@@ -325,9 +328,10 @@ class OperatorShellTest {
                 "{\"branches\":[{\"branch\":\"1\",\"participant\":\"frozen\",\"instance\":\"f1\"}]}");
 
         try {
-            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(List.of(run("status"), run("doctor")))
-                    .allSatisfy(result -> assertThat(result.out().replaceAll("\\s+", " "))
-                            .contains("Instance f1 has stopped renewing its lease while it held " + id)));
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(List.of(run("status"), run("doctor")))
+                            .allSatisfy(result -> assertThat(result.out().replaceAll("\\s+", " "))
+                                    .contains("Instance f1 has stopped renewing its lease while it held " + id)));
         } finally {
             run("resolve", id, "1", "--outcome=aborted", "--reason=the process was stopped");
             node.send("DELETE", lease, "", "Authorization", "Bearer 0perator-0perator");

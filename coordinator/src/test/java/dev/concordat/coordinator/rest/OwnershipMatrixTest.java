@@ -92,9 +92,11 @@ class OwnershipMatrixTest {
             Map<String, Response> responses = walk(outsider, () -> id, lock);
             assertThat(List.of("get", "commit", "abort", "enlist", "retry", "resolve"))
                     .allSatisfy(operation -> assertThat(responses)
-                            .hasEntrySatisfying(operation, response -> assertThat(response.status())
-                                    .as("%s by %s", operation, outsider)
-                                    .isEqualTo(403)));
+                            .hasEntrySatisfying(
+                                    operation,
+                                    response -> assertThat(response.status())
+                                            .as("%s by %s", operation, outsider)
+                                            .isEqualTo(403)));
         }
         walk("viewer", () -> id, lock);
 
@@ -188,16 +190,13 @@ class OwnershipMatrixTest {
                     if (operation.startsWith("releaseLock")) {
                         target += (target.contains("?") ? "&" : "?") + "token=1";
                     }
-                    String body =
-                            switch (operation) {
-                                case "enlist" -> BRANCH;
-                                case "commits" ->
-                                    "{'commits':[{'transaction':'" + id + "','branches':[" + BRANCH + "]}]}";
-                                case "outcomes" ->
-                                    "{'inquiries':[{'transaction':'" + id + "','branch':'1','expired':true}]}";
-                                case "acquireTransactionLocks" -> "{'names':['" + lock + "']}";
-                                default -> operation.startsWith("acquireLock") ? "{'holder':'h','ttl':'1s'}" : null;
-                            };
+                    String body = switch (operation) {
+                        case "enlist" -> BRANCH;
+                        case "commits" -> "{'commits':[{'transaction':'" + id + "','branches':[" + BRANCH + "]}]}";
+                        case "outcomes" -> "{'inquiries':[{'transaction':'" + id + "','branch':'1','expired':true}]}";
+                        case "acquireTransactionLocks" -> "{'names':['" + lock + "']}";
+                        default -> operation.startsWith("acquireLock") ? "{'holder':'h','ttl':'1s'}" : null;
+                    };
                     Response response = send(principal, method.toUpperCase(Locale.ROOT), target, body);
                     assertThat(body != null && response.status() == 400)
                             .as(response.response().body())

@@ -45,8 +45,9 @@ class PollApiTest {
         for (CoordinatorNode member : CoordinatorNode.cluster(List.of("n1", "n2", "n3"), directory)) {
             NODES.add(RunningNode.startUnready(member));
         }
-        await().atMost(TIMEOUT).until(() -> NODES.stream()
-                .allMatch(node -> node.log().applied().nodes().level() == FeatureLevels.supported()));
+        await().atMost(TIMEOUT)
+                .until(() -> NODES.stream()
+                        .allMatch(node -> node.log().applied().nodes().level() == FeatureLevels.supported()));
     }
 
     @AfterAll
@@ -203,11 +204,12 @@ class PollApiTest {
             assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                     .startsWith("HTTP/1.1 200")
                     .doesNotContain(id.value());
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(leader().get("/v1/transactions/" + id)
-                            .json()
-                            .at("/branches/0/lastError")
-                            .asString(""))
-                    .contains("not polling"));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(leader().get("/v1/transactions/" + id)
+                                    .json()
+                                    .at("/branches/0/lastError")
+                                    .asString(""))
+                            .contains("not polling"));
             report(leader(), "depot", "i1", nextOrder(leader(), "depot", "i1"), "done");
             awaitCommitted(id);
         }

@@ -224,9 +224,11 @@ class ReleasedDataTest {
     }
 
     private static void awaitStatus(RunningNode node, String id, String status) {
-        await().atMost(LIMIT).pollDelay(Duration.ZERO).untilAsserted(() -> assertThat(
-                        get(node, "/v1/transactions/" + id).text("status"))
-                .isEqualTo(status));
+        await().atMost(LIMIT)
+                .pollDelay(Duration.ZERO)
+                .untilAsserted(
+                        () -> assertThat(get(node, "/v1/transactions/" + id).text("status"))
+                                .isEqualTo(status));
     }
 
     private static Response get(RunningNode node, String path) {

@@ -161,12 +161,13 @@ class SecurityMatrixTest {
     private static List<Call> described() {
         List<Call> found = new ArrayList<>();
         JsonNode paths = node.get("/v3/api-docs").json().path("paths");
-        paths.properties().forEach(path -> path.getValue()
-                .properties()
-                .forEach(method -> found.add(new Call(
-                        method.getValue().path("operationId").asString(""),
-                        method.getKey().toUpperCase(Locale.ROOT),
-                        path.getKey()))));
+        paths.properties()
+                .forEach(path -> path.getValue()
+                        .properties()
+                        .forEach(method -> found.add(new Call(
+                                method.getValue().path("operationId").asString(""),
+                                method.getKey().toUpperCase(Locale.ROOT),
+                                path.getKey()))));
         return found;
     }
 

@@ -95,8 +95,9 @@ class TicketApiTest {
     @Test
     @Tag("slow")
     void checksDoNotUseUpTheRateLimit() {
-        assertThat(IntStream.range(0, 4 * RATE_LIMIT).parallel().mapToObj(number -> check(TicketContext.newTicket())
-                        .status()))
+        assertThat(IntStream.range(0, 4 * RATE_LIMIT)
+                        .parallel()
+                        .mapToObj(number -> check(TicketContext.newTicket()).status()))
                 .containsOnly(403);
         assertThat(post("/commit", "{'calls':0}").status()).isEqualTo(200);
     }

@@ -107,10 +107,11 @@ class TransactionApiTest {
     void branchMayNameItsHoldingInstanceButNotChangeIt() {
         TransactionId id = begun();
         String held = "{\"branch\":\"1\",\"participant\":\"clinic\",\"instance\":\"clinic-1:8080\"}";
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(
-                        node.post(at(id) + "/branches", held).status())
-                .as("the level rises soon after the start")
-                .isIn(200, 201));
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(
+                                node.post(at(id) + "/branches", held).status())
+                        .as("the level rises soon after the start")
+                        .isIn(200, 201));
         Response known = node.post(at(id) + "/branches", held);
         assertThat(known.text("instance")).isEqualTo("clinic-1:8080");
         assertThat(known.response().body()).doesNotContain("null");
@@ -136,9 +137,10 @@ class TransactionApiTest {
     void anInstanceThatIsGoneFailsTheCommitWithinASecondAsUnreachable() {
         TransactionId id = node.newId();
         String list = "{\"branches\":[{\"branch\":\"1\",\"participant\":\"clinic\",\"instance\":\"gone\"}]}";
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(
-                        node.post(at(node.newId()) + "/commit", list).status())
-                .isNotEqualTo(503));
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(
+                                node.post(at(node.newId()) + "/commit", list).status())
+                        .isNotEqualTo(503));
 
         Response response = node.post(at(id) + "/commit", list);
 

@@ -51,10 +51,11 @@ class UnlistedApiTest {
 
     private static void awaitBothBranches(List<RunningNode> nodes, String id) {
         for (RunningNode node : nodes) {
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(node.get("/v1/transactions/" + id + "/unlisted")
-                            .json()
-                            .findValuesAsString("branch"))
-                    .containsExactly("1", "2"));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(node.get("/v1/transactions/" + id + "/unlisted")
+                                    .json()
+                                    .findValuesAsString("branch"))
+                            .containsExactly("1", "2"));
         }
     }
 }

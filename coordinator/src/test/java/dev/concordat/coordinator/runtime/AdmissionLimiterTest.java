@@ -113,8 +113,9 @@ class AdmissionLimiterTest {
                 .toList();
         Awaitility.await()
                 .until(() -> waiters.stream().filter(CompletableFuture::isDone).count() == 20);
-        assertThat(waiters).filteredOn(CompletableFuture::isDone).allSatisfy(refused -> assertThat(refused.join())
-                .isFalse());
+        assertThat(waiters)
+                .filteredOn(CompletableFuture::isDone)
+                .allSatisfy(refused -> assertThat(refused.join()).isFalse());
 
         withLongTimeout.release(AdmissionLimiter.MAX_QUEUED);
 

@@ -78,8 +78,9 @@ class CommitFlowTest {
             Reply reply = fixture.commit(id, branch("1", Vote.PREPARED), branch("2", null));
 
             assertThat(decided(reply).decision()).isEqualTo(Decision.COMMIT);
-            assertThat(fixture.voting.requests).singleElement().satisfies(requested -> assertThat(requested.branches())
-                    .containsExactly(new BranchId("2")));
+            assertThat(fixture.voting.requests)
+                    .singleElement()
+                    .satisfies(requested -> assertThat(requested.branches()).containsExactly(new BranchId("2")));
             assertThat(fixture.log.entries()).isEqualTo(1);
         }
 
@@ -117,8 +118,9 @@ class CommitFlowTest {
 
             assertThat(decided(reply)).isInstanceOfSatisfying(Aborting.class, aborting -> {
                 assertThat(aborting.reason()).isEqualTo(AbortReason.VOTE_REFUSED);
-                assertThat(aborting.deliveries()).singleElement().satisfies(delivery -> assertThat(delivery.branch())
-                        .isEqualTo(new BranchId("1")));
+                assertThat(aborting.deliveries())
+                        .singleElement()
+                        .satisfies(delivery -> assertThat(delivery.branch()).isEqualTo(new BranchId("1")));
             });
         }
 
@@ -154,8 +156,10 @@ class CommitFlowTest {
             Reply reply = fixture.commit(begun);
 
             assertThat(fixture.voting.requests.getFirst().within()).isEqualTo(Duration.ofSeconds(2));
-            assertThat(decided(reply)).isInstanceOfSatisfying(Aborting.class, aborting -> assertThat(aborting.reason())
-                    .isEqualTo(AbortReason.DEADLINE_PASSED));
+            assertThat(decided(reply))
+                    .isInstanceOfSatisfying(
+                            Aborting.class,
+                            aborting -> assertThat(aborting.reason()).isEqualTo(AbortReason.DEADLINE_PASSED));
         }
 
         @Test

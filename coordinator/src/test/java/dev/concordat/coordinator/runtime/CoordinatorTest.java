@@ -151,8 +151,9 @@ class CoordinatorTest {
         fixture.commit(id, branch("1", Vote.PREPARED));
 
         assertThat(fixture.commit(id, branch("1", Vote.PREPARED)))
-                .isInstanceOfSatisfying(Reply.Accepted.class, repeated -> assertThat(repeated.changed())
-                        .isFalse());
+                .isInstanceOfSatisfying(
+                        Reply.Accepted.class,
+                        repeated -> assertThat(repeated.changed()).isFalse());
     }
 
     @Test

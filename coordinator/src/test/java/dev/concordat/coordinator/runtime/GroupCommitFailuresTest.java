@@ -77,12 +77,11 @@ class GroupCommitFailuresTest {
     @ParameterizedTest
     @EnumSource(Reason.class)
     void wrappedRejectionKeepsItsMeaning(Reason reason) {
-        Class<? extends RuntimeException> expected =
-                switch (reason) {
-                    case OVERLOADED -> OverloadedException.class;
-                    case NO_SPACE -> InsufficientSpaceException.class;
-                    case NO_LEADER, NOT_READY, TOO_LARGE, UNAVAILABLE -> UnavailableException.class;
-                };
+        Class<? extends RuntimeException> expected = switch (reason) {
+            case OVERLOADED -> OverloadedException.class;
+            case NO_SPACE -> InsufficientSpaceException.class;
+            case NO_LEADER, NOT_READY, TOO_LARGE, UNAVAILABLE -> UnavailableException.class;
+        };
 
         assertThat(GroupCommit.translate(new LogRefusedException(reason, "why")))
                 .isInstanceOf(expected);

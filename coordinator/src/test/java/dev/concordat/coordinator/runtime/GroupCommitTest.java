@@ -303,8 +303,9 @@ class GroupCommitTest {
     void logExceptionLeavesNoCallerWaiting() {
         log.broken = new IllegalStateException("broken");
         List<CompletableFuture<Reply>> responses = submit(GroupCommit.MAX_ENTRIES_IN_FLIGHT + 1);
-        assertThat(responses).allSatisfy(response -> assertThatThrownBy(response::join)
-                .hasCauseInstanceOf(IndeterminateException.class));
+        assertThat(responses)
+                .allSatisfy(response ->
+                        assertThatThrownBy(response::join).hasCauseInstanceOf(IndeterminateException.class));
 
         log.broken = null;
         CompletableFuture<Reply> next = commits.submit(new Command.AdvanceTime());

@@ -108,11 +108,13 @@ public final class SteppedCoordinator {
     }
 
     public void read(ResultHandler<CoordinatorState> handler) {
-        ResultHandler<CoordinatorState> certain = new ResultHandler<>(handler.then(), failure -> handler.failed()
-                .accept(
-                        failure instanceof IndeterminateException
-                                ? new UnavailableException("no recent state", failure)
-                                : failure));
+        ResultHandler<CoordinatorState> certain = new ResultHandler<>(
+                handler.then(),
+                failure -> handler.failed()
+                        .accept(
+                                failure instanceof IndeterminateException
+                                        ? new UnavailableException("no recent state", failure)
+                                        : failure));
         withRetries(log::read, certain, new RetryPlan(schedule.nanos(), timeout));
     }
 

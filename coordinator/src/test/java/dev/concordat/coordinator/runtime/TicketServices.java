@@ -81,12 +81,11 @@ final class TicketServices {
         Map<BranchId, String> details = new HashMap<>();
         for (Branch branch : branches) {
             Conversation conversation = conversation(branch.id());
-            Vote vote =
-                    switch (conversation.requestVote()) {
-                        case Conversation.VoteAction.PrepareTransaction prepare -> Vote.PREPARED;
-                        case Conversation.VoteAction.RollBack rollBack -> Vote.REFUSED;
-                        case Conversation.VoteAction.Voted voted -> voted.vote();
-                    };
+            Vote vote = switch (conversation.requestVote()) {
+                case Conversation.VoteAction.PrepareTransaction prepare -> Vote.PREPARED;
+                case Conversation.VoteAction.RollBack rollBack -> Vote.REFUSED;
+                case Conversation.VoteAction.Voted voted -> voted.vote();
+            };
             conversation.recordVote(vote);
             votes.put(branch.id(), vote);
             if (!withoutSum.contains(branch.id())) {

@@ -479,12 +479,11 @@ final class SimulatedService {
                 @Nullable String targetInstance,
                 List<dev.concordat.coordinator.dispatch.BranchKey> requested,
                 Consumer<List<BranchResult>> reply) {
-            Order order =
-                    switch (verb) {
-                        case PREPARE -> Order.PREPARE;
-                        case COMMIT -> Order.COMMIT;
-                        case ABORT -> Order.ABORT;
-                    };
+            Order order = switch (verb) {
+                case PREPARE -> Order.PREPARE;
+                case COMMIT -> Order.COMMIT;
+                case ABORT -> Order.ABORT;
+            };
             List<BranchKey> keys = requested.stream()
                     .map(branch -> new BranchKey(branch.transaction(), branch.branch()))
                     .toList();
@@ -636,12 +635,11 @@ final class SimulatedService {
             if (context.is(Mutation.LEAVES_NO_TOMBSTONE) && order == Order.ABORT && database.find(key) == null) {
                 return checked(order, key, new BranchAction.Result<>(AbortResult.DONE, null));
             }
-            String word =
-                    switch (order) {
-                        case PREPARE -> null;
-                        case COMMIT -> CommitResult.RETRY.wireName();
-                        case ABORT -> AbortResult.RETRY.wireName();
-                    };
+            String word = switch (order) {
+                case PREPARE -> null;
+                case COMMIT -> CommitResult.RETRY.wireName();
+                case ABORT -> AbortResult.RETRY.wireName();
+            };
             return word == null
                     ? null
                     : new BranchResult(key.transaction().value(), key.branch().value(), word, null);

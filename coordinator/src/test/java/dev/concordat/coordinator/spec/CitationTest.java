@@ -244,8 +244,9 @@ class CitationTest {
             return text;
         }
         StringBuilder comments = new StringBuilder();
-        COMMENT.matcher(text).results().forEach(found -> comments.append(found.group())
-                .append('\n'));
+        COMMENT.matcher(text)
+                .results()
+                .forEach(found -> comments.append(found.group()).append('\n'));
         return comments.toString();
     }
 

@@ -65,13 +65,12 @@ public final class ModelParticipants {
         ActualState actualState = stateOf(delivery.transaction(), delivery.branch());
         boolean commit = delivery.decision() == Decision.COMMIT;
         ActualState filter = commit ? ActualState.COMMITTED : ActualState.ABORTED;
-        boolean possible =
-                switch (actualState) {
-                    case PREPARED -> true;
-                    case COMMITTED, ABORTED -> actualState == filter;
-                    case IDLE -> !commit;
-                    case READ_ONLY, LOST -> !commit;
-                };
+        boolean possible = switch (actualState) {
+            case PREPARED -> true;
+            case COMMITTED, ABORTED -> actualState == filter;
+            case IDLE -> !commit;
+            case READ_ONLY, LOST -> !commit;
+        };
         Oracle.require(possible, "S1: " + delivery + " reached a branch that is " + actualState);
         if (actualState != ActualState.READ_ONLY) {
             setState(delivery.transaction(), delivery.branch(), filter);

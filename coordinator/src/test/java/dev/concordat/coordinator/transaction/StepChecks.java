@@ -73,14 +73,13 @@ public final class StepChecks {
 
     /** Only the owner can change a transaction or read it through a command, and the owner never changes (S25). */
     private static void checkOwnership(CoordinatorState before, Command command, Transition step) {
-        String requester =
-                switch (command) {
-                    case Command.Begin it -> it.owner();
-                    case Command.Enlist it -> it.owner();
-                    case Command.DecideCommit it -> it.owner();
-                    case Command.DecideAbort it -> it.owner();
-                    default -> null;
-                };
+        String requester = switch (command) {
+            case Command.Begin it -> it.owner();
+            case Command.Enlist it -> it.owner();
+            case Command.DecideCommit it -> it.owner();
+            case Command.DecideAbort it -> it.owner();
+            default -> null;
+        };
         if (!(command instanceof Command.OfTransaction about)) {
             return;
         }
@@ -397,8 +396,10 @@ public final class StepChecks {
         same(table.retained(), retained, "retained");
         same(table.presumedAborts(), presumed, "presumed");
         Set<TransactionId> summarized = new TreeSet<>();
-        table.summaries().blocks().forEach(block -> block.all()
-                .forEach(summary -> summarized.add(summary.packed().id())));
+        table.summaries()
+                .blocks()
+                .forEach(block -> block.all()
+                        .forEach(summary -> summarized.add(summary.packed().id())));
         require(summarized.size() == table.summaries().size(), "I10: a summary is counted twice");
         require(table.byId().keySet().stream().noneMatch(summarized::contains), "I10: kept whole and summarized");
     }

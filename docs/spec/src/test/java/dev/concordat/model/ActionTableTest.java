@@ -45,9 +45,10 @@ class ActionTableTest {
 
     private static Map<String, String> rows() throws IOException {
         Map<String, String> rows = new TreeMap<>();
-        Files.readString(TABLE).lines().filter(line -> line.startsWith("|")).forEach(line -> ROW.matcher(line)
-                .results()
-                .forEach(row -> rows.put(row.group(1), row.group(2))));
+        Files.readString(TABLE)
+                .lines()
+                .filter(line -> line.startsWith("|"))
+                .forEach(line -> ROW.matcher(line).results().forEach(row -> rows.put(row.group(1), row.group(2))));
         return rows;
     }
 

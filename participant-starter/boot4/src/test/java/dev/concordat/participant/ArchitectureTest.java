@@ -200,7 +200,8 @@ class ArchitectureTest {
     }
 
     private static Stream<JavaClass> topLevel(JavaClasses all) {
-        return all.stream().filter(JavaClass::isTopLevelClass).filter(type -> !type.getSimpleName()
-                .equals("package-info"));
+        return all.stream()
+                .filter(JavaClass::isTopLevelClass)
+                .filter(type -> !type.getSimpleName().equals("package-info"));
     }
 }

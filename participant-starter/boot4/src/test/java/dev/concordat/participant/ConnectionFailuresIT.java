@@ -172,12 +172,14 @@ class ConnectionFailuresIT {
             faults.next.set(fault);
             handler.run();
         };
-        global(prepare, () -> service.bean(RestClient.Builder.class)
-                .build()
-                .post()
-                .uri(service.url("/work"))
-                .retrieve()
-                .toBodilessEntity());
+        global(
+                prepare,
+                () -> service.bean(RestClient.Builder.class)
+                        .build()
+                        .post()
+                        .uri(service.url("/work"))
+                        .retrieve()
+                        .toBodilessEntity());
     }
 
     static Stream<Arguments> cases() {

@@ -312,9 +312,9 @@ class ConversationIT {
 
     /** Runs a conversation whose local transaction finds no place at its begin. {@code afterwards} gets that work, and can retry it. */
     private void afterRefusedBegin(Consumer<Runnable> afterwards) throws Exception {
-        Runnable write =
-                () -> bank.bean(TransactionTemplate.class).executeWithoutResult(status -> bank.bean(JdbcTemplate.class)
-                        .update("insert into note values ('retried')"));
+        Runnable write = () -> bank.bean(TransactionTemplate.class)
+                .executeWithoutResult(
+                        status -> bank.bean(JdbcTemplate.class).update("insert into note values ('retried')"));
         String first = transaction;
         call("/write/a", "1");
         newTransaction();
@@ -447,8 +447,10 @@ class ConversationIT {
             assertThat(bank.bean(Notes.class).readInTransaction()).containsExactly("a", "b");
         });
 
-        assertThat(coordinator.decisions()).singleElement().satisfies(request -> assertThat(request.body())
-                .contains("{\"branch\":\"1\",\"participant\":\"bank\",\"vote\":\"prepared\"}"));
+        assertThat(coordinator.decisions())
+                .singleElement()
+                .satisfies(request -> assertThat(request.body())
+                        .contains("{\"branch\":\"1\",\"participant\":\"bank\",\"vote\":\"prepared\"}"));
         assertThat(sessions()).as("nobody has to ask for what is here").isEmpty();
         assertThat(bank.prepared()).hasSize(1);
     }

@@ -238,8 +238,9 @@ class ConversationRulesIT {
                         return "";
                     });
                 }))
-                .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, thrown -> assertThat(thrown.reason())
-                        .isEqualTo("undone-inner-work"));
+                .isInstanceOfSatisfying(
+                        GlobalTransactionAbortedException.class,
+                        thrown -> assertThat(thrown.reason()).isEqualTo("undone-inner-work"));
     }
 
     @Test

@@ -54,8 +54,9 @@ class DatabaseMaintenanceIT {
                 execute(replica, remedy.group(1));
                 await().atMost(LIMIT).until(() -> notes(replica) == 1);
 
-                await().atMost(LIMIT).until(() -> coordinator.requests().stream()
-                        .anyMatch(request -> request.body().contains(ID)));
+                await().atMost(LIMIT)
+                        .until(() -> coordinator.requests().stream()
+                                .anyMatch(request -> request.body().contains(ID)));
                 assertThat(service.fence()).as("not reported as forgotten").hasSize(1);
                 coordinator.respondWith(DatabaseMaintenanceIT::forgetting);
                 await().atMost(LIMIT).until(() -> service.fence().isEmpty());

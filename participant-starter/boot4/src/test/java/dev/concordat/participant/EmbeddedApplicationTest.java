@@ -104,14 +104,16 @@ class EmbeddedApplicationTest {
 
     @Test
     void beginningAGlobalTransactionFailsAndNamesTheMissingSetting() {
-        runner.withPropertyValues(memory("h2")).run(context -> assertThatThrownBy(
-                        () -> context.getBean(GlobalTransactionTemplate.class).execute(transaction -> "x"))
-                .isInstanceOf(TransactionException.class)
-                .hasMessageContaining("spring.application.name"));
-        runner.withPropertyValues(memory("h2"), "spring.application.name=trip").run(context -> assertThatThrownBy(
-                        () -> context.getBean(GlobalTransactionTemplate.class).execute(transaction -> "x"))
-                .isInstanceOf(TransactionException.class)
-                .hasMessageContaining("concordat.coordinator.urls"));
+        runner.withPropertyValues(memory("h2"))
+                .run(context -> assertThatThrownBy(() ->
+                                context.getBean(GlobalTransactionTemplate.class).execute(transaction -> "x"))
+                        .isInstanceOf(TransactionException.class)
+                        .hasMessageContaining("spring.application.name"));
+        runner.withPropertyValues(memory("h2"), "spring.application.name=trip")
+                .run(context -> assertThatThrownBy(() ->
+                                context.getBean(GlobalTransactionTemplate.class).execute(transaction -> "x"))
+                        .isInstanceOf(TransactionException.class)
+                        .hasMessageContaining("concordat.coordinator.urls"));
     }
 
     @Test
@@ -194,8 +196,9 @@ class EmbeddedApplicationTest {
 
     @Test
     void dataSourceStillUnwrapsToItsPool() {
-        runner.withPropertyValues(memory("h2")).run(context -> assertThat(
-                        context.getBean(DataSource.class).isWrapperFor(com.zaxxer.hikari.HikariDataSource.class))
-                .isTrue());
+        runner.withPropertyValues(memory("h2"))
+                .run(context -> assertThat(context.getBean(DataSource.class)
+                                .isWrapperFor(com.zaxxer.hikari.HikariDataSource.class))
+                        .isTrue());
     }
 }

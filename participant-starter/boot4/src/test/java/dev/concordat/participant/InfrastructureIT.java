@@ -199,8 +199,9 @@ class InfrastructureIT {
                         () -> new JobBuilder(name, jobs).start(step).build().execute(execution)))
                 .hasMessageContainingAll("Spring Batch", "REQUIRES_NEW");
 
-        assertThat(execution.getAllFailureExceptions()).singleElement().satisfies(failure -> assertThat(failure)
-                .hasStackTraceContaining("a Spring Batch job cannot run"));
+        assertThat(execution.getAllFailureExceptions())
+                .singleElement()
+                .satisfies(failure -> assertThat(failure).hasStackTraceContaining("a Spring Batch job cannot run"));
         assertThat(requireNonNull(jobs.getJobExecution(execution.getId())).getStatus())
                 .isEqualTo(BatchStatus.FAILED);
         assertThat(app.prepared()).isEmpty();
@@ -259,8 +260,9 @@ class InfrastructureIT {
         assertThat(execution.getStatus()).isEqualTo(BatchStatus.COMPLETED);
         assertThat(app.notes()).containsExactly("after", "before");
         assertThat(app.prepared()).hasSize(1);
-        assertThat(coordinator.decisions()).singleElement().satisfies(request -> assertThat(request.path())
-                .endsWith("/commit"));
+        assertThat(coordinator.decisions())
+                .singleElement()
+                .satisfies(request -> assertThat(request.path()).endsWith("/commit"));
     }
 
     /** Spring Batch repeats a chunk item by item to find the one to skip. */

@@ -128,8 +128,9 @@ class InitiatorIT {
                 }))
                 .hasMessage("never mind");
 
-        assertThat(coordinator.decisions()).singleElement().satisfies(request -> assertThat(request.path())
-                .endsWith("/commit"));
+        assertThat(coordinator.decisions())
+                .singleElement()
+                .satisfies(request -> assertThat(request.path()).endsWith("/commit"));
     }
 
     @Test
@@ -189,10 +190,12 @@ class InitiatorIT {
                 : StubCoordinator.committing(request));
 
         assertThatThrownBy(() -> journeys.run(() -> notes.write("trip")))
-                .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, thrown -> assertThat(thrown.reason())
-                        .isEqualTo("coordinator-unavailable"));
-        assertThat(coordinator.decisions()).last().satisfies(request -> assertThat(request.path())
-                .endsWith("/abort"));
+                .isInstanceOfSatisfying(
+                        GlobalTransactionAbortedException.class,
+                        thrown -> assertThat(thrown.reason()).isEqualTo("coordinator-unavailable"));
+        assertThat(coordinator.decisions())
+                .last()
+                .satisfies(request -> assertThat(request.path()).endsWith("/abort"));
     }
 
     @Test
@@ -213,8 +216,9 @@ class InitiatorIT {
                 .isInstanceOf(GlobalTransactionAbortedException.class)
                 .hasMessageContaining(stranger.url() + "/anything")
                 .hasMessageContainingAll("excluded-hosts", "@ConcordatTest");
-        assertThat(coordinator.decisions()).singleElement().satisfies(request -> assertThat(request.path())
-                .endsWith("/abort"));
+        assertThat(coordinator.decisions())
+                .singleElement()
+                .satisfies(request -> assertThat(request.path()).endsWith("/abort"));
     }
 
     @Test
@@ -229,8 +233,9 @@ class InitiatorIT {
                         assertThat(swallowed).hasRootCauseInstanceOf(IOException.class);
                     }
                 }))
-                .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, thrown -> assertThat(thrown.reason())
-                        .isEqualTo("lost-call"));
+                .isInstanceOfSatisfying(
+                        GlobalTransactionAbortedException.class,
+                        thrown -> assertThat(thrown.reason()).isEqualTo("lost-call"));
     }
 
     @Test
@@ -248,9 +253,10 @@ class InitiatorIT {
             return null;
         });
 
-        assertThat(coordinator.decisions()).singleElement().satisfies(request -> assertThat(request.body())
-                .contains("travel")
-                .doesNotContain("\"branch\":\"2\""));
+        assertThat(coordinator.decisions())
+                .singleElement()
+                .satisfies(
+                        request -> assertThat(request.body()).contains("travel").doesNotContain("\"branch\":\"2\""));
     }
 
     @Test
@@ -278,8 +284,9 @@ class InitiatorIT {
                     callHotel("/write/room");
                     notes.writeViolatingDeferred("twice");
                 }))
-                .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, thrown -> assertThat(thrown.reason())
-                        .isEqualTo("vote-refused"));
+                .isInstanceOfSatisfying(
+                        GlobalTransactionAbortedException.class,
+                        thrown -> assertThat(thrown.reason()).isEqualTo("vote-refused"));
         assertThat(hotel.unfinished()).isEmpty();
     }
 
@@ -315,8 +322,9 @@ class InitiatorIT {
     void bothAnnotationsOnOneMethodPrepareBeforeTheDecision() throws Exception {
         journeys.runInBoth(() -> notes.write("trip"));
 
-        assertThat(coordinator.decisions()).singleElement().satisfies(request -> assertThat(request.body())
-                .contains("\"vote\":\"prepared\""));
+        assertThat(coordinator.decisions())
+                .singleElement()
+                .satisfies(request -> assertThat(request.body()).contains("\"vote\":\"prepared\""));
         assertThat(travel.prepared()).hasSize(1);
     }
 
@@ -364,9 +372,11 @@ class InitiatorIT {
     void nestedParticipantsAreReportedToTheInitiator() throws Exception {
         journeys.run(() -> callHotel("/nested/" + travel.port() + "/deep"));
 
-        assertThat(coordinator.decisions()).singleElement().satisfies(request -> assertThat(request.body())
-                .contains("\"branch\":\"1\",\"participant\":\"hotel\"")
-                .contains("\"branch\":\"1.1\",\"participant\":\"travel\""));
+        assertThat(coordinator.decisions())
+                .singleElement()
+                .satisfies(request -> assertThat(request.body())
+                        .contains("\"branch\":\"1\",\"participant\":\"hotel\"")
+                        .contains("\"branch\":\"1.1\",\"participant\":\"travel\""));
     }
 
     /** Each local transaction votes when it ends. */

@@ -106,12 +106,14 @@ class RecoveryIT {
     void instanceRegistersAndDeregisters() {
         try (RunningNotes bank = RunningNotes.start(
                 "bank", coordinator, "concordat.participant.instance=one", "concordat.coordinator.token=secret")) {
-            await().atMost(LIMIT).until(() -> coordinator.requests().stream()
-                    .anyMatch(request -> request.method().equals("PUT")
-                            && request.path().equals("/v1/participants/bank/instances/one")
-                            && request.authorization().equals("Bearer secret")
-                            && request.body().contains("\"url\":\"http://127.0.0.1:" + bank.port() + "/concordat\"")
-                            && request.body().contains("\"ttl\":\"PT15S\"")));
+            await().atMost(LIMIT)
+                    .until(() -> coordinator.requests().stream()
+                            .anyMatch(request -> request.method().equals("PUT")
+                                    && request.path().equals("/v1/participants/bank/instances/one")
+                                    && request.authorization().equals("Bearer secret")
+                                    && request.body()
+                                            .contains("\"url\":\"http://127.0.0.1:" + bank.port() + "/concordat\"")
+                                    && request.body().contains("\"ttl\":\"PT15S\"")));
         }
         assertThat(coordinator.requests()).anyMatch(request -> request.method().equals("DELETE"));
     }

@@ -150,8 +150,9 @@ class RollbackRulesIT {
     static Stream<Named<Style>> styles() {
         return Stream.of(
                 named("annotation", (app, work) -> app.bean(Journeys.class).run(work)),
-                named("both annotations", (app, work) -> app.bean(Journeys.class)
-                        .runInBoth(work)),
+                named(
+                        "both annotations",
+                        (app, work) -> app.bean(Journeys.class).runInBoth(work)),
                 named("early prepare", (app, work) -> app.bean(Methods.class).early(work)),
                 named("template", (app, work) -> execute(app, GlobalTransactionOptions.DEFAULTS, work)));
     }
@@ -369,11 +370,12 @@ class RollbackRulesIT {
 
     private void callSwallowingCallee(RunningNotes caller) throws Exception {
         try {
-            caller.bean(Methods.class).early(() -> caller.bean(RestClient.class)
-                    .post()
-                    .uri(ownRules.url("/swallow"))
-                    .retrieve()
-                    .toBodilessEntity());
+            caller.bean(Methods.class)
+                    .early(() -> caller.bean(RestClient.class)
+                            .post()
+                            .uri(ownRules.url("/swallow"))
+                            .retrieve()
+                            .toBodilessEntity());
         } finally {
             ownRules.clear();
         }

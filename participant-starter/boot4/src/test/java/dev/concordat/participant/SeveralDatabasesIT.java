@@ -348,8 +348,9 @@ class SeveralDatabasesIT {
                 "alter role login_one nologin",
                 "select pg_terminate_backend(pid) from pg_stat_activity where usename = 'login_one'");
 
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(shop.order("commit", t.value(), branches.get(0)))
-                .contains("\"done\""));
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(shop.order("commit", t.value(), branches.get(0)))
+                        .contains("\"done\""));
         assertThat(query(second("rotating"), "select text from note")).contains("rotated");
     }
 
@@ -379,11 +380,13 @@ class SeveralDatabasesIT {
         admin(
                 "alter role name_one nologin",
                 "select pg_terminate_backend(pid) from pg_stat_activity where usename = 'name_one'");
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(shop.order("commit", t.value(), stuck.get(0)))
-                .contains("\"retry\"", "GRANT name_one TO name_two"));
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(shop.order("commit", t.value(), stuck.get(0)))
+                        .contains("\"retry\"", "GRANT name_one TO name_two"));
         admin("grant name_one to name_two");
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(shop.order("commit", t.value(), stuck.get(0)))
-                .contains("\"done\""));
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(shop.order("commit", t.value(), stuck.get(0)))
+                        .contains("\"done\""));
     }
 
     @Test
@@ -405,13 +408,16 @@ class SeveralDatabasesIT {
         } finally {
             second.restart();
         }
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(shop.order("commit", t.value(), branches.get(1)))
-                .contains("\"done\""));
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(shop.order("commit", t.value(), branches.get(1)))
+                        .contains("\"done\""));
         // This succeeds once each database of that server has been checked again.
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(shop.order("commit", t.value(), "7"))
-                .contains("\"hazard\""));
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(shop.order("abort", t.value(), "8"))
-                .contains("\"done\""));
+        await().atMost(LIMIT)
+                .untilAsserted(
+                        () -> assertThat(shop.order("commit", t.value(), "7")).contains("\"hazard\""));
+        await().atMost(LIMIT)
+                .untilAsserted(
+                        () -> assertThat(shop.order("abort", t.value(), "8")).contains("\"done\""));
         assertThat(notes("stock")).contains("cut off");
     }
 

@@ -211,8 +211,9 @@ class SuspensionIT {
             notes.read();
         });
 
-        assertThat(coordinator.decisions()).singleElement().satisfies(request -> assertThat(request.path())
-                .endsWith("/commit"));
+        assertThat(coordinator.decisions())
+                .singleElement()
+                .satisfies(request -> assertThat(request.path()).endsWith("/commit"));
     }
 
     @Test
@@ -303,8 +304,9 @@ class SuspensionIT {
                     .isInstanceOf(BranchRefusedException.class)
                     .hasMessageContaining("put @Transactional on the method")
                     .hasMessageContaining("parcel");
-            assertThat(coordinator.decisions()).singleElement().satisfies(request -> assertThat(request.path())
-                    .endsWith("/abort"));
+            assertThat(coordinator.decisions())
+                    .singleElement()
+                    .satisfies(request -> assertThat(request.path()).endsWith("/abort"));
         }
 
         @Test
@@ -330,8 +332,9 @@ class SuspensionIT {
                 assertThat(notes.read()).containsExactly("trip");
             });
 
-            assertThat(coordinator.decisions()).singleElement().satisfies(request -> assertThat(request.path())
-                    .endsWith("/commit"));
+            assertThat(coordinator.decisions())
+                    .singleElement()
+                    .satisfies(request -> assertThat(request.path()).endsWith("/commit"));
         }
 
         @Test

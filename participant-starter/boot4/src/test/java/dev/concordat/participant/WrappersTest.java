@@ -161,26 +161,33 @@ class WrappersTest {
                         Named.of("excluded", excluded(new Pool())),
                         Named.of("final excluded", excluded(new FinalPool())))
                 .flatMap(pool -> Stream.of(
-                        use(pool.getName() + " DataSource", () -> pool.getPayload()
-                                .getConnection()),
+                        use(
+                                pool.getName() + " DataSource",
+                                () -> pool.getPayload().getConnection()),
                         use(pool.getName() + " DataSource close", () -> ((AutoCloseable) pool.getPayload()).close())));
         return Stream.concat(
                 dataSources,
                 Stream.of(
-                        use("RestClient status handler", () -> restClient()
-                                .get()
-                                .uri(ADDRESS)
-                                .retrieve()
-                                .onStatus(status -> true, (request, response) -> {
+                        use(
+                                "RestClient status handler",
+                                () -> restClient()
+                                        .get()
+                                        .uri(ADDRESS)
+                                        .retrieve()
+                                        .onStatus(status -> true, (request, response) -> {
+                                            throw undeclared();
+                                        })
+                                        .toBodilessEntity()),
+                        use(
+                                "RestClient builder",
+                                () -> restClient().mutate().apply(builder -> {
                                     throw undeclared();
-                                })
-                                .toBodilessEntity()),
-                        use("RestClient builder", () -> restClient().mutate().apply(builder -> {
-                            throw undeclared();
-                        })),
-                        use("WebClient", () -> web.get().uri(builder -> {
-                            throw undeclared();
-                        })),
+                                })),
+                        use(
+                                "WebClient",
+                                () -> web.get().uri(builder -> {
+                                    throw undeclared();
+                                })),
                         use(
                                 "JDK client",
                                 () -> jdk.send(
@@ -193,8 +200,10 @@ class WrappersTest {
                         use("connector close", connector::close),
                         use("executor", () -> executor.execute(() -> {})),
                         use("executor close", () -> ((AutoCloseable) executor).close()),
-                        use("scheduler", () -> assertThat((Object) scheduler.schedule(() -> {}, Instant.EPOCH))
-                                .isNull()),
+                        use(
+                                "scheduler",
+                                () -> assertThat((Object) scheduler.schedule(() -> {}, Instant.EPOCH))
+                                        .isNull()),
                         use("scheduler close", scheduler::close),
                         use("circuit breakers", () -> breakers.create("any"))));
     }

@@ -20,13 +20,12 @@ public class SagaAbortedException extends GlobalTransactionAbortedException {
     }
 
     private static String describe(CancelReason reason) {
-        String event =
-                switch (reason.kind()) {
-                    case REJECTED -> "it was rejected";
-                    case EXPIRED -> "it has expired";
-                    case OPERATOR -> "an operator has aborted it";
-                    case FAILED, TURN_FAILED, STEP_FAILED, UNKNOWN -> "it has aborted";
-                };
+        String event = switch (reason.kind()) {
+            case REJECTED -> "it was rejected";
+            case EXPIRED -> "it has expired";
+            case OPERATOR -> "an operator has aborted it";
+            case FAILED, TURN_FAILED, STEP_FAILED, UNKNOWN -> "it has aborted";
+        };
         return reason.text() == null ? event : event + ": " + reason.text();
     }
 

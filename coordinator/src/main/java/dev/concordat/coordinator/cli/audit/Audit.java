@@ -69,13 +69,12 @@ public final class Audit {
     public static int run(
             String command, List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
         String errorPrefix = command.equals(COMMAND) ? "Concordat could not audit. " : command + ": ";
-        AuditArguments declaration =
-                switch (command) {
-                    case COMMAND -> new AuditArguments.ForAudit();
-                    case LOST -> new AuditArguments.ForLost();
-                    case DRAINED -> new AuditArguments.ForDrained();
-                    default -> throw new IllegalArgumentException("There is no command " + command);
-                };
+        AuditArguments declaration = switch (command) {
+            case COMMAND -> new AuditArguments.ForAudit();
+            case LOST -> new AuditArguments.ForLost();
+            case DRAINED -> new AuditArguments.ForDrained();
+            default -> throw new IllegalArgumentException("There is no command " + command);
+        };
         try {
             return new Audit(AuditOptions.parse(arguments, declaration), environment, out, err).run(declaration);
         } catch (ClientFailure failure) {

@@ -40,13 +40,12 @@ record AuditResult(Evidence evidence, List<Finding> findings, Map<String, String
     SortedMap<String, Integer> statuses() {
         SortedMap<String, Integer> counts = new TreeMap<>();
         for (ReportedStatus reported : evidence.statuses().values()) {
-            String status =
-                    switch (reported) {
-                        case ReportedStatus.Known known -> known.view().status();
-                        case ReportedStatus.Unknown unknown -> "unknown";
-                        case ReportedStatus.Forgotten forgotten -> "forgotten";
-                        case ReportedStatus.Lost lost -> "forgotten";
-                    };
+            String status = switch (reported) {
+                case ReportedStatus.Known known -> known.view().status();
+                case ReportedStatus.Unknown unknown -> "unknown";
+                case ReportedStatus.Forgotten forgotten -> "forgotten";
+                case ReportedStatus.Lost lost -> "forgotten";
+            };
             counts.merge(status, 1, Integer::sum);
         }
         return counts;

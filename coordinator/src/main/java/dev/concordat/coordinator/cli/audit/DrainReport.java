@@ -69,8 +69,11 @@ record DrainReport(String cluster, List<String> remaining, int databases) {
         if (page.isProblem() && page.status() != NOT_FOUND) {
             throw page.failure();
         }
-        return page.body().path("items").valueStream().findFirst().map(lock -> lock.path("name")
-                .asString(""));
+        return page.body()
+                .path("items")
+                .valueStream()
+                .findFirst()
+                .map(lock -> lock.path("name").asString(""));
     }
 
     /** Each node knows only the inquiries that it received itself. */

@@ -87,25 +87,24 @@ final class LostReport {
     }
 
     private static String text(LostDecision lostDecision) {
-        String explanation =
-                switch (lostDecision.outcome()) {
-                    case COMMITTED ->
-                        "was COMMITTED: " + rows(lostDecision, true)
-                                + ". Commit the rest, except for branches that were left out.";
-                    case ABORTED ->
-                        "was ABORTED: " + rows(lostDecision, false) + ", and none is committed. Roll back the rest.";
-                    case OPEN ->
-                        (lostDecision.hasSteps()
-                                        ? "is a SAGA whose open steps are in effect. None is confirmed, and it cannot be resumed."
-                                        : "took effect NOWHERE.")
-                                + " Check what the initiator returned to its caller. If it reported a"
-                                + " commit, commit all branches that were not left out. Otherwise roll all of them back."
-                                + " Do the same in every database.";
-                    case UNKNOWN ->
-                        "has an UNKNOWN outcome: it is older than the fence retention, so the row of a committed branch"
-                                + " may have been purged. Check the data of every participant and the initiator's log,"
-                                + " then commit or roll back to match.";
-                };
+        String explanation = switch (lostDecision.outcome()) {
+            case COMMITTED ->
+                "was COMMITTED: " + rows(lostDecision, true)
+                        + ". Commit the rest, except for branches that were left out.";
+            case ABORTED ->
+                "was ABORTED: " + rows(lostDecision, false) + ", and none is committed. Roll back the rest.";
+            case OPEN ->
+                (lostDecision.hasSteps()
+                                ? "is a SAGA whose open steps are in effect. None is confirmed, and it cannot be resumed."
+                                : "took effect NOWHERE.")
+                        + " Check what the initiator returned to its caller. If it reported a"
+                        + " commit, commit all branches that were not left out. Otherwise roll all of them back."
+                        + " Do the same in every database.";
+            case UNKNOWN ->
+                "has an UNKNOWN outcome: it is older than the fence retention, so the row of a committed branch"
+                        + " may have been purged. Check the data of every participant and the initiator's log,"
+                        + " then commit or roll back to match.";
+        };
         StringBuilder text =
                 new StringBuilder(Paragraph.of("transaction " + lostDecision.transaction() + " " + explanation, ""));
         for (PreparedBranch branch : lostDecision.prepared()) {

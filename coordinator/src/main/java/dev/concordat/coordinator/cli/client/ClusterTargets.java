@@ -85,8 +85,10 @@ public final class ClusterTargets {
             return configuredId == null ? reported : configuredId;
         }
         return views.values().stream()
-                .filter(view -> view.path("members").valueStream().anyMatch(member -> url.toString()
-                        .equals(member.path("url").asString("") + "/")))
+                .filter(view -> view.path("members")
+                        .valueStream()
+                        .anyMatch(member ->
+                                url.toString().equals(member.path("url").asString("") + "/")))
                 .map(ClusterTargets::id)
                 .findFirst()
                 .orElse("");

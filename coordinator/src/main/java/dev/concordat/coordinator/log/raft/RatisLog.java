@@ -135,8 +135,12 @@ public final class RatisLog implements ReplicatedLog {
      *     is in use
      */
     public static RatisLog open(RaftOptions options, List<LogObserver> observers, NodeVitals vitals, Halt halt) {
-        return open(options, observers, vitals, halt, () -> Files.getFileStore(options.dataDir())
-                .getUsableSpace());
+        return open(
+                options,
+                observers,
+                vitals,
+                halt,
+                () -> Files.getFileStore(options.dataDir()).getUsableSpace());
     }
 
     static RatisLog open(

@@ -41,8 +41,11 @@ public final class Parameters {
 
     /** Parses the label of a search. A long one is cut as it was when it was stored. */
     public static @Nullable String label(@Nullable String text) {
-        return pasted("label", text, value -> Optional.ofNullable(DisplayNames.label(value))
-                .orElseThrow(() -> new IllegalArgumentException("it is blank")));
+        return pasted(
+                "label",
+                text,
+                value -> Optional.ofNullable(DisplayNames.label(value))
+                        .orElseThrow(() -> new IllegalArgumentException("it is blank")));
     }
 
     /** Parses a page size from 1 to {@code max}, or returns {@code defaultValue} if it is absent. */

@@ -66,9 +66,11 @@ class CallbackSocketTest {
     @Test
     void droppedPlainConnectionIsNoResponseAndMentionsNoCertificate() {
         assertThat(call())
-                .isInstanceOfSatisfying(CallResult.NoResponse.class, noResponse -> assertThat(noResponse.reason())
-                        .startsWith("the connection broke")
-                        .doesNotContain("certificate"));
+                .isInstanceOfSatisfying(
+                        CallResult.NoResponse.class,
+                        noResponse -> assertThat(noResponse.reason())
+                                .startsWith("the connection broke")
+                                .doesNotContain("certificate"));
     }
 
     @Test

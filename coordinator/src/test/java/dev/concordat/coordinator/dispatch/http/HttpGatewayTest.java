@@ -125,9 +125,11 @@ class HttpGatewayTest {
         CallResult result = post("/base/");
 
         assertThat(result)
-                .isInstanceOfSatisfying(CallResult.Responded.class, responded -> assertThat(responded.results())
-                        .singleElement()
-                        .satisfies(each -> assertThat(each.result()).isEqualTo("done")));
+                .isInstanceOfSatisfying(
+                        CallResult.Responded.class,
+                        responded -> assertThat(responded.results())
+                                .singleElement()
+                                .satisfies(each -> assertThat(each.result()).isEqualTo("done")));
         assertThat(received)
                 .containsExactly("POST /base/commit Bearer secret {\"coordinator\":\"cluster-1\",\"branches\":"
                         + "[{\"transaction\":\"" + ID + "\",\"branch\":\"1\"}]}");
@@ -184,8 +186,10 @@ class HttpGatewayTest {
     void doesNotReadAnOversizedResponse() {
         response = exchange -> write(exchange, 200, " ".repeat(settings.maxResponseBytes()) + DONE);
 
-        assertThat(post("")).isInstanceOfSatisfying(CallResult.Unusable.class, unusable -> assertThat(unusable.reason())
-                .contains("larger than"));
+        assertThat(post(""))
+                .isInstanceOfSatisfying(
+                        CallResult.Unusable.class,
+                        unusable -> assertThat(unusable.reason()).contains("larger than"));
     }
 
     @Test
@@ -216,8 +220,9 @@ class HttpGatewayTest {
 
         // On a busy machine, even the start of the response may not have arrived.
         assertThat(call(base(), SHORT))
-                .isInstanceOfSatisfying(CallResult.NoResponse.class, nothing -> assertThat(nothing.reason())
-                        .matches("no (complete )?answer within PT0.3S"));
+                .isInstanceOfSatisfying(
+                        CallResult.NoResponse.class,
+                        nothing -> assertThat(nothing.reason()).matches("no (complete )?answer within PT0.3S"));
     }
 
     @Test

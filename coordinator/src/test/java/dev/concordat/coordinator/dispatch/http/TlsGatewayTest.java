@@ -130,8 +130,10 @@ class TlsGatewayTest {
     void sendsNothingToAParticipantOfAnUntrustedCa() throws IOException {
         own.set(COORDINATORS.issue("coordinator").sslContext(COORDINATORS));
 
-        assertThat(post()).isInstanceOfSatisfying(CallResult.NotReached.class, refused -> assertThat(refused.reason())
-                .startsWith("no connection by TLS: "));
+        assertThat(post())
+                .isInstanceOfSatisfying(
+                        CallResult.NotReached.class,
+                        refused -> assertThat(refused.reason()).startsWith("no connection by TLS: "));
         assertThat(callers).isEmpty();
     }
 

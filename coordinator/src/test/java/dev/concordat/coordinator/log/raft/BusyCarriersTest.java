@@ -163,10 +163,11 @@ class BusyCarriersTest {
         private void occupyCarriers() throws InterruptedException {
             CountDownLatch occupied = new CountDownLatch(CARRIERS);
             for (int i = 0; i < CARRIERS; i++) {
-                Thread.ofVirtual().start(() -> StackWalker.getInstance().walk(frames -> {
-                    occupied.countDown();
-                    return carriersFreed.join();
-                }));
+                Thread.ofVirtual()
+                        .start(() -> StackWalker.getInstance().walk(frames -> {
+                            occupied.countDown();
+                            return carriersFreed.join();
+                        }));
             }
             occupied.await();
         }

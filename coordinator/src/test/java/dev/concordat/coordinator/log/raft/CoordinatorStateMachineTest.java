@@ -98,8 +98,9 @@ class CoordinatorStateMachineTest {
         RaftGroupMemberId member = RaftGroupMemberId.valueOf(RaftPeerId.valueOf("n1"), RaftGroupId.randomId());
         assertThat(rejection).isNotNull();
         assertThat(AppendAttempt.of(new StateMachineException(member, rejection), true))
-                .isInstanceOfSatisfying(AppendAttempt.Refused.class, refused -> assertThat(refused.reason())
-                        .isEqualTo(LogRefusedException.Reason.NOT_READY));
+                .isInstanceOfSatisfying(
+                        AppendAttempt.Refused.class,
+                        refused -> assertThat(refused.reason()).isEqualTo(LogRefusedException.Reason.NOT_READY));
 
         clock.setOffset(NOW.toEpochMilli() - ClusterClock.monotonicMillis());
 

@@ -57,8 +57,9 @@ class FullDiskTest {
         cluster().free.put(full, InProcessCluster.MIN_FREE_BYTES - 1);
         cluster().free.put(leader, InProcessCluster.MIN_FREE_BYTES - 1);
 
-        Awaitility.await().atMost(InProcessCluster.TIMEOUT).until(() -> !Set.of(leader, full)
-                .contains(cluster().leader()));
+        Awaitility.await()
+                .atMost(InProcessCluster.TIMEOUT)
+                .until(() -> !Set.of(leader, full).contains(cluster().leader()));
 
         begin(leader);
         begin(full);

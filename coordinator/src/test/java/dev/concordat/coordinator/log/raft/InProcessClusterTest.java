@@ -151,8 +151,9 @@ class InProcessClusterTest {
         String behind = cluster.follower();
         cluster.stop(behind);
         beginMany(cluster.log(leader), 40);
-        cluster.nodes().stream().filter(node -> !node.equals(behind)).forEach(node -> cluster.log(node)
-                .takeSnapshot());
+        cluster.nodes().stream()
+                .filter(node -> !node.equals(behind))
+                .forEach(node -> cluster.log(node).takeSnapshot());
 
         cluster.start(behind);
         Awaitility.await()

@@ -195,14 +195,22 @@ class RatisMembershipTest {
         assertThat(begun.await(InProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
 
-        Awaitility.await().atMost(Duration.ofSeconds(8)).untilAsserted(() -> assertThat(
-                        member("n1").addOrUpdate(cluster().memberSpec("n3", true), () -> {}))
-                .isInstanceOfSatisfying(MembershipChange.Refused.class, refused -> assertThat(refused.reason())
-                        .contains("in progress", "waits for n2 to listen at " + ClosedPort.ADDRESS)));
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(8))
+                .untilAsserted(() -> assertThat(
+                                member("n1").addOrUpdate(cluster().memberSpec("n3", true), () -> {}))
+                        .isInstanceOfSatisfying(
+                                MembershipChange.Refused.class,
+                                refused -> assertThat(refused.reason())
+                                        .contains("in progress", "waits for n2 to listen at " + ClosedPort.ADDRESS)));
 
         assertThat(first.join())
-                .isInstanceOfSatisfying(MembershipChange.Unfinished.class, deadline -> assertThat(deadline.reason())
-                        .contains("n2 did not answer the leader at " + ClosedPort.ADDRESS, "wait until it listens"));
+                .isInstanceOfSatisfying(
+                        MembershipChange.Unfinished.class,
+                        deadline -> assertThat(deadline.reason())
+                                .contains(
+                                        "n2 did not answer the leader at " + ClosedPort.ADDRESS,
+                                        "wait until it listens"));
         assertThat(members("n1")).doesNotContain("n2");
     }
 
@@ -215,9 +223,10 @@ class RatisMembershipTest {
         Awaitility.await().atMost(InProcessCluster.TIMEOUT).until(() -> role(gone) == LogStatus.RaftRole.REMOVED);
         // Longer than the watchdog tolerates a stalled log.
         Duration timeout = Duration.ofSeconds(StallDetector.CHECKS_UNTIL_STUCK + 2);
-        Awaitility.await().during(timeout).atMost(timeout.multipliedBy(2)).until(() -> cluster()
-                .halts
-                .isEmpty());
+        Awaitility.await()
+                .during(timeout)
+                .atMost(timeout.multipliedBy(2))
+                .until(() -> cluster().halts.isEmpty());
         assertThat(voters(leader)).hasSize(2).doesNotContain(gone);
         cluster().stop(gone);
         long term = cluster().log(leader).status().term();

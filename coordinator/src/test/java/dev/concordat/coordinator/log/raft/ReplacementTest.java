@@ -48,9 +48,14 @@ class ReplacementTest {
                 flow.awaitMore(30);
             }
             for (String node : members) {
-                Awaitility.await().atMost(InProcessCluster.TIMEOUT).untilAsserted(() -> assertThat(
-                                cluster.log(node).applied().table().byId().keySet())
-                        .containsAll(flow.acknowledged()));
+                Awaitility.await()
+                        .atMost(InProcessCluster.TIMEOUT)
+                        .untilAsserted(() -> assertThat(cluster.log(node)
+                                        .applied()
+                                        .table()
+                                        .byId()
+                                        .keySet())
+                                .containsAll(flow.acknowledged()));
             }
             assertThat(cluster.halts).isEmpty();
             System.out.printf(

@@ -71,9 +71,10 @@ class SnapshotReceiverTest {
         assertThat(leader.install(SNAPSHOT).handle((result, failure) -> true)).succeedsWithin(TIMEOUT);
         writer.resume();
 
-        await().atMost(TIMEOUT).until(() -> leader.install(SNAPSHOT)
-                .handle((result, failure) -> failure == null)
-                .join());
+        await().atMost(TIMEOUT)
+                .until(() -> leader.install(SNAPSHOT)
+                        .handle((result, failure) -> failure == null)
+                        .join());
 
         assertAppended(leader.append(SNAPSHOT, at(9, 48)));
         awaitApplied(47);

@@ -46,8 +46,10 @@ class StorageGuardTest {
 
         cluster.stop(leader);
 
-        Awaitility.await().atMost(InProcessCluster.TIMEOUT).untilAsserted(() -> assertThat(cluster.halts)
-                .anyMatch(halt -> halt.startsWith(voter) && halt.contains("raft-meta cannot be written")));
+        Awaitility.await()
+                .atMost(InProcessCluster.TIMEOUT)
+                .untilAsserted(() -> assertThat(cluster.halts)
+                        .anyMatch(halt -> halt.startsWith(voter) && halt.contains("raft-meta cannot be written")));
     }
 
     @Test
@@ -61,8 +63,10 @@ class StorageGuardTest {
 
         var append = one.log("n1").append(List.of(new Command.Begin(Samples.id(1), null, Duration.ofMinutes(1), null)));
 
-        Awaitility.await().atMost(InProcessCluster.TIMEOUT).untilAsserted(() -> assertThat(one.halts)
-                .anyMatch(halt -> halt.contains("the log cannot be written")));
+        Awaitility.await()
+                .atMost(InProcessCluster.TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(one.halts).anyMatch(halt -> halt.contains("the log cannot be written")));
         assertThat(append.handle((replies, failure) -> failure != null)
                         .orTimeout(30, TimeUnit.SECONDS)
                         .join())

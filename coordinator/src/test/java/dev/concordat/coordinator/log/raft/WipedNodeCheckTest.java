@@ -77,8 +77,10 @@ class WipedNodeCheckTest {
         cluster.log(cluster.leader())
                 .append(List.of(new Command.AnnounceNode(self)))
                 .join();
-        Awaitility.await().atMost(InProcessCluster.TIMEOUT).until(() -> cluster.nodes().stream()
-                .filter(cluster::isRunning)
-                .allMatch(each -> cluster.log(each).applied().nodes().find(node) != null));
+        Awaitility.await()
+                .atMost(InProcessCluster.TIMEOUT)
+                .until(() -> cluster.nodes().stream()
+                        .filter(cluster::isRunning)
+                        .allMatch(each -> cluster.log(each).applied().nodes().find(node) != null));
     }
 }

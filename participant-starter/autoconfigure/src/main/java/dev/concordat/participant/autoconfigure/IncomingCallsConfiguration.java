@@ -58,8 +58,10 @@ class IncomingCallsConfiguration {
                     return bean == null ? Set.of() : bean.withdraw(branches);
                 },
                 identity.incarnation(),
-                new JdbcHolderLocator(identity.participant(), cachedRegistry, () -> clusters.anyAvailable()
-                        .client()),
+                new JdbcHolderLocator(
+                        identity.participant(),
+                        cachedRegistry,
+                        () -> clusters.anyAvailable().client()),
                 features,
                 policy,
                 new EarlierExecutions(),

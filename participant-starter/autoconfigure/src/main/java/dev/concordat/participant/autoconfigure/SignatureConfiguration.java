@@ -94,8 +94,9 @@ class SignatureConfiguration {
     /** For a service with {@code accept-unsigned} and no secret. A coordinator on another machine shows that this is no developer's machine. */
     static void warnIfExposed(Signatures signatures, boolean usesDiscovery, List<URI> coordinators) {
         boolean local = !usesDiscovery
-                && coordinators.stream().allMatch(url -> LOOPBACK.matcher(String.valueOf(url.getHost()))
-                        .matches());
+                && coordinators.stream()
+                        .allMatch(url ->
+                                LOOPBACK.matcher(String.valueOf(url.getHost())).matches());
         if (!local && !signatures.isEnabled()) {
             LOG.warn(
                     "Any client of this service can put its request into a transaction, which undoes its writes and keeps rows"

@@ -149,10 +149,12 @@ class ExcludedExecutorsTest {
 
     @Test
     void asyncConfigurerChoosesTheDefaultExecutor() {
-        excluding("jdk").withBean(Configurer.class).run(context -> assertThat(tasksOutside(context))
-                .containsExactlyInAnyOrder("default", "jdk"));
-        excluding("taskExecutor").withBean(Configurer.class).run(context -> assertThat(tasksOutside(context))
-                .isEmpty());
+        excluding("jdk")
+                .withBean(Configurer.class)
+                .run(context -> assertThat(tasksOutside(context)).containsExactlyInAnyOrder("default", "jdk"));
+        excluding("taskExecutor")
+                .withBean(Configurer.class)
+                .run(context -> assertThat(tasksOutside(context)).isEmpty());
     }
 
     @Test

@@ -70,11 +70,12 @@ class SignatureConfigurationTest {
 
     @Test
     void actuatorShowsNoValueThatContainsASecret() {
-        with(SECRET).run(context -> assertThat(Stream.of(SECRET, "app.jar --key=" + SECRET, "harmless")
-                        .map(value -> context.getBean(SecretSanitizer.class)
-                                .apply(new SanitizableData(null, "ANY", value))
-                                .getValue()))
-                .containsExactly(SanitizableData.SANITIZED_VALUE, SanitizableData.SANITIZED_VALUE, "harmless"));
+        with(SECRET)
+                .run(context -> assertThat(Stream.of(SECRET, "app.jar --key=" + SECRET, "harmless")
+                                .map(value -> context.getBean(SecretSanitizer.class)
+                                        .apply(new SanitizableData(null, "ANY", value))
+                                        .getValue()))
+                        .containsExactly(SanitizableData.SANITIZED_VALUE, SanitizableData.SANITIZED_VALUE, "harmless"));
     }
 
     @ParameterizedTest

@@ -49,9 +49,10 @@ class ClientBuildersAutoConfiguration {
 
         @Bean
         static BootRestClientBuilders concordatBootRestClientBuilders(ConfigurableListableBeanFactory beans) {
-            return new BootRestClientBuilders(beans, RestClientAutoConfiguration.class, builder -> beans.getBean(
-                            RestClientBuilderConfigurer.class)
-                    .configure(builder));
+            return new BootRestClientBuilders(
+                    beans,
+                    RestClientAutoConfiguration.class,
+                    builder -> beans.getBean(RestClientBuilderConfigurer.class).configure(builder));
         }
     }
 

@@ -53,9 +53,10 @@ class ClientBuildersAutoConfiguration {
 
         @Bean
         static BootRestClientBuilders concordatBootRestClientBuilders(ConfigurableListableBeanFactory beans) {
-            return new BootRestClientBuilders(beans, RestClientAutoConfiguration.class, builder -> beans.getBean(
-                            RestClientBuilderConfigurer.class)
-                    .configure(builder));
+            return new BootRestClientBuilders(
+                    beans,
+                    RestClientAutoConfiguration.class,
+                    builder -> beans.getBean(RestClientBuilderConfigurer.class).configure(builder));
         }
 
         /** Without Boot's configurer, one of the application could still supply a builder later. */

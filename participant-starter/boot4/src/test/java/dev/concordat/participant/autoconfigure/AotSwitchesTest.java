@@ -44,10 +44,11 @@ class AotSwitchesTest {
 
     @Test
     void stopsIfOnlyTheRunEnablesTheStarter() {
-        builtWith("concordat.enabled", "false").run(context -> assertThat(context)
-                .getFailure()
-                .isInstanceOf(InvalidSettingException.class)
-                .hasMessageContaining("concordat.enabled is true, but it was false"));
+        builtWith("concordat.enabled", "false")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .isInstanceOf(InvalidSettingException.class)
+                        .hasMessageContaining("concordat.enabled is true, but it was false"));
     }
 
     @ParameterizedTest
@@ -57,8 +58,9 @@ class AotSwitchesTest {
         "spring.reactor.context-propagation, limited, auto"
     })
     void warnsOfASwitchThatTheBuildHasFixed(String name, String built, String running, CapturedOutput output) {
-        builtWith(name, built).withPropertyValues(name + "=" + running).run(context -> assertThat(context)
-                .hasNotFailed());
+        builtWith(name, built)
+                .withPropertyValues(name + "=" + running)
+                .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(output.getAll().lines())
                 .anyMatch(line -> line.contains(DIFFERS) && line.contains(name) && line.contains("ignored=" + running));

@@ -111,9 +111,11 @@ class AutoConfigurationTest {
         "concordat.threads.contextless-work=WARN, false"
     })
     void contextlessWorkIsRejectedUnlessThePropertyIsWarn(String setting, boolean rejects) {
-        configured.withPropertyValues(setting).run(context -> assertThat(
-                        context.getBean(ContextlessWork.class).rejects())
-                .isEqualTo(rejects));
+        configured
+                .withPropertyValues(setting)
+                .run(context -> assertThat(
+                                context.getBean(ContextlessWork.class).rejects())
+                        .isEqualTo(rejects));
     }
 
     @Test
@@ -128,10 +130,11 @@ class AutoConfigurationTest {
 
     @Test
     void disabledStarterRegistersOnlyATemplate() {
-        configured.withPropertyValues("concordat.enabled=false").run(context -> assertThat(
-                        context.getBeanDefinitionNames())
-                .filteredOn(name -> name.contains("oncordat") || name.contains("lobalTransaction"))
-                .isSubsetOf("globalTransactionTemplate", DisabledAutoConfiguration.class.getName()));
+        configured
+                .withPropertyValues("concordat.enabled=false")
+                .run(context -> assertThat(context.getBeanDefinitionNames())
+                        .filteredOn(name -> name.contains("oncordat") || name.contains("lobalTransaction"))
+                        .isSubsetOf("globalTransactionTemplate", DisabledAutoConfiguration.class.getName()));
     }
 
     @Test
@@ -156,9 +159,10 @@ class AutoConfigurationTest {
                 return callback.execute(null);
             }
         };
-        configured.withBean(GlobalTransactionTemplate.class, () -> own).run(context -> assertThat(
-                        context.getBean(GlobalTransactionTemplate.class))
-                .isSameAs(own));
+        configured
+                .withBean(GlobalTransactionTemplate.class, () -> own)
+                .run(context -> assertThat(context.getBean(GlobalTransactionTemplate.class))
+                        .isSameAs(own));
     }
 
     @Test
@@ -178,15 +182,18 @@ class AutoConfigurationTest {
 
     @Test
     void invalidNameClusterOrUrlIsExplained() {
-        configured.withPropertyValues("concordat.participant.name=Bank A").run(context -> assertThat(
-                        analysis(context.getStartupFailure()).getDescription())
-                .contains("Bank A"));
-        configured.withPropertyValues("concordat.cluster-id=a:b").run(context -> assertThat(
-                        analysis(context.getStartupFailure()).getAction())
-                .contains("concordat.cluster-id"));
-        configured.withPropertyValues("concordat.coordinator.urls=127.0.0.1").run(context -> assertThat(
-                        analysis(context.getStartupFailure()).getDescription())
-                .contains("not an http or https URL"));
+        configured
+                .withPropertyValues("concordat.participant.name=Bank A")
+                .run(context -> assertThat(analysis(context.getStartupFailure()).getDescription())
+                        .contains("Bank A"));
+        configured
+                .withPropertyValues("concordat.cluster-id=a:b")
+                .run(context -> assertThat(analysis(context.getStartupFailure()).getAction())
+                        .contains("concordat.cluster-id"));
+        configured
+                .withPropertyValues("concordat.coordinator.urls=127.0.0.1")
+                .run(context -> assertThat(analysis(context.getStartupFailure()).getDescription())
+                        .contains("not an http or https URL"));
     }
 
     @Test
@@ -374,8 +381,9 @@ class AutoConfigurationTest {
     @Test
     @Tag("slow")
     void beanMethodOfALiteConfigurationIsNotInvokedAgain() {
-        configured.withUserConfiguration(LiteConfiguration.class).run(context -> assertThat(context)
-                .hasNotFailed());
+        configured
+                .withUserConfiguration(LiteConfiguration.class)
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -144,9 +144,11 @@ class ClientBeansTest {
             var unused = context.getBean("fromBuilder", RestClient.class)
                     .mutate()
                     .requestInterceptors(chain -> assertThat(chain).hasSize(1));
-            var unusedToo = context.getBean(WebClient.class).mutate().filters(chain -> assertThat(chain)
-                    .filteredOn(BranchPropagationFilter.class::isInstance)
-                    .hasSize(1));
+            var unusedToo = context.getBean(WebClient.class)
+                    .mutate()
+                    .filters(chain -> assertThat(chain)
+                            .filteredOn(BranchPropagationFilter.class::isInstance)
+                            .hasSize(1));
         });
     }
 
@@ -167,8 +169,10 @@ class ClientBeansTest {
     void loadBalancedBeansAreClassifiedByServiceName() throws IOException {
         LoadBalancerClient balancer = mock();
         when(balancer.reconstructURI(any(), any())).thenReturn(instance);
-        when(balancer.execute(anyString(), any())).thenAnswer(call -> call.<LoadBalancerRequest<?>>getArgument(1)
-                .apply(new DefaultServiceInstance("one", "hotels", instance.getHost(), instance.getPort(), false)));
+        when(balancer.execute(anyString(), any()))
+                .thenAnswer(call -> call.<LoadBalancerRequest<?>>getArgument(1)
+                        .apply(new DefaultServiceInstance(
+                                "one", "hotels", instance.getHost(), instance.getPort(), false)));
         LoadBalancedExchangeFilterFunction reactive = (request, next) ->
                 next.exchange(ClientRequest.from(request).url(instance).build());
 

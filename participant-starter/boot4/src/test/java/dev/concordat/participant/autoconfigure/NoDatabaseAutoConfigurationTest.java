@@ -75,8 +75,9 @@ class NoDatabaseAutoConfigurationTest {
 
     @Test
     void keepsTheDataSourceOfAUrl() {
-        withDriver.withPropertyValues("spring.datasource.url=" + URL).run(context -> assertThat(context)
-                .hasSingleBean(DataSource.class));
+        withDriver
+                .withPropertyValues("spring.datasource.url=" + URL)
+                .run(context -> assertThat(context).hasSingleBean(DataSource.class));
     }
 
     @Test

@@ -78,8 +78,9 @@ class ParticipationAutoConfigurationTest {
 
     @Test
     void executorIsReportedAsUnknown() {
-        runner.withBean("workers", Executor.class, () -> Runnable::run).run(context -> assertThatReport(context)
-                .containsExactly(Tuple.tuple("workers", "executor", Participation.Status.UNKNOWN)));
+        runner.withBean("workers", Executor.class, () -> Runnable::run)
+                .run(context -> assertThatReport(context)
+                        .containsExactly(Tuple.tuple("workers", "executor", Participation.Status.UNKNOWN)));
     }
 
     @Test

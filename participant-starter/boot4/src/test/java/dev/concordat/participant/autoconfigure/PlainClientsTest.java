@@ -140,9 +140,11 @@ class PlainClientsTest {
         runner.withBean(RestTemplate.class, () -> new RestTemplate())
                 .withBean(HttpClient.class, HttpClient::newHttpClient)
                 .withBean(CloseableHttpClient.class, HttpClients::createSystem)
-                .withBean(WebClient.class, () -> WebClient.builder()
-                        .clientConnector(new JdkClientHttpConnector())
-                        .build())
+                .withBean(
+                        WebClient.class,
+                        () -> WebClient.builder()
+                                .clientConnector(new JdkClientHttpConnector())
+                                .build())
                 .run(beans -> assertThat(aborts(beans, () -> {
                             beans.getBean(RestTemplate.class).postForLocation(url, null);
                             beans.getBean(HttpClient.class)
@@ -173,13 +175,15 @@ class PlainClientsTest {
                 .withBean(
                         RestClient.class,
                         () -> RestClient.builder().requestInterceptor(token).build())
-                .withBean(WebClient.class, () -> WebClient.builder()
-                        .clientConnector(new JdkClientHttpConnector())
-                        .filter((request, next) -> {
-                            post();
-                            return next.exchange(request);
-                        })
-                        .build())
+                .withBean(
+                        WebClient.class,
+                        () -> WebClient.builder()
+                                .clientConnector(new JdkClientHttpConnector())
+                                .filter((request, next) -> {
+                                    post();
+                                    return next.exchange(request);
+                                })
+                                .build())
                 .run(beans -> {
                     Rooms feign = Feign.builder()
                             .requestInterceptor(request -> post())
@@ -235,8 +239,10 @@ class PlainClientsTest {
                             .map(FilterRegistrationBean::getFilter)
                             .toArray(Filter[]::new);
 
-                    assertRejected(beans, () -> new MockFilterChain(new DispatcherServlet(), filters)
-                            .doFilter(new MockHttpServletRequest(), new MockHttpServletResponse()));
+                    assertRejected(
+                            beans,
+                            () -> new MockFilterChain(new DispatcherServlet(), filters)
+                                    .doFilter(new MockHttpServletRequest(), new MockHttpServletResponse()));
                 });
 
         assertThat(received).containsExactly(false);
@@ -283,9 +289,11 @@ class PlainClientsTest {
     }
 
     private static void assertRejected(ApplicationContext beans, ThrowingCallable call) {
-        assertThat(aborts(beans, () -> assertThatThrownBy(call)
-                        .isInstanceOf(BranchRefusedException.class)
-                        .hasMessageContainingAll("Declare the client as a bean", "excluded-hosts")))
+        assertThat(aborts(
+                        beans,
+                        () -> assertThatThrownBy(call)
+                                .isInstanceOf(BranchRefusedException.class)
+                                .hasMessageContainingAll("Declare the client as a bean", "excluded-hosts")))
                 .isTrue();
     }
 

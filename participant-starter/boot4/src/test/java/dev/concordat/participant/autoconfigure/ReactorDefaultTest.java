@@ -38,8 +38,9 @@ class ReactorDefaultTest {
                 .instrument(WebClient.builder()
                         .exchangeFunction(request -> {
                             markers.add(String.valueOf(request.headers().getFirst(ReadOnlyHeader.NAME)));
-                            return Mono.delay(Duration.ofMillis(20)).map(tick -> ClientResponse.create(HttpStatus.OK)
-                                    .build());
+                            return Mono.delay(Duration.ofMillis(20))
+                                    .map(tick ->
+                                            ClientResponse.create(HttpStatus.OK).build());
                         })
                         .build());
         BranchScope read = BranchScope.ofSnapshot(

@@ -55,19 +55,21 @@ class SettingsAutoConfigurationTest {
         "concordat.enabled, off, does not switch the starter off"
     })
     void failsOnASettingThatCannotHaveItsIntendedEffect(String key, String value, String message) {
-        with(Map.of(key, value)).run(context -> assertThat(context)
-                .getFailure()
-                .isInstanceOf(InvalidSettingException.class)
-                .hasMessageContaining(key)
-                .hasMessageContaining(message));
+        with(Map.of(key, value))
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .isInstanceOf(InvalidSettingException.class)
+                        .hasMessageContaining(key)
+                        .hasMessageContaining(message));
     }
 
     @Test
     void failsOnAMisspeltTokenVariableWithoutShowingItsValue() {
-        withVariables(Map.of("CONCORDAT_COORDINATORS_TOKEN", "hunter2")).run(context -> assertThat(context)
-                .getFailure()
-                .hasMessageContaining("(CONCORDAT_COORDINATOR_TOKEN)")
-                .hasMessageNotContaining("hunter2"));
+        withVariables(Map.of("CONCORDAT_COORDINATORS_TOKEN", "hunter2"))
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContaining("(CONCORDAT_COORDINATOR_TOKEN)")
+                        .hasMessageNotContaining("hunter2"));
     }
 
     @ParameterizedTest
@@ -81,11 +83,12 @@ class SettingsAutoConfigurationTest {
         "concordat.propagation.secrets[0], $(UNSET_VARIABLE), not set"
     })
     void failsOnACredentialWhoseVariableHasNoValue(String key, String value, String problem) {
-        with(Map.of(key, value, "EMPTY_VARIABLE", "")).run(context -> assertThat(context)
-                .getFailure()
-                .isInstanceOf(InvalidSettingException.class)
-                .hasMessageContaining(problem)
-                .hasMessageNotContaining("_VARIABLE"));
+        with(Map.of(key, value, "EMPTY_VARIABLE", ""))
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .isInstanceOf(InvalidSettingException.class)
+                        .hasMessageContaining(problem)
+                        .hasMessageNotContaining("_VARIABLE"));
     }
 
     @ParameterizedTest

@@ -74,10 +74,11 @@ class SplitClusterTest {
             CoordinatorClient client = context.getBean(CoordinatorClient.class);
             standAlone(second);
 
-            await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> assertThat(commit(client))
-                    .isInstanceOf(CommitReply.NothingDecided.class)
-                    .asString()
-                    .contains("are not one cluster"));
+            await().atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> assertThat(commit(client))
+                            .isInstanceOf(CommitReply.NothingDecided.class)
+                            .asString()
+                            .contains("are not one cluster"));
         });
     }
 }

@@ -90,9 +90,11 @@ class TccConfigurationTest {
 
     @Test
     void handlerResultThatCouldHideAFailureStopsTheStart() {
-        application.withBean(StatusResult.class).run(context -> assertThat(context)
-                .getFailure()
-                .hasStackTraceContaining("has the handler rollback, which returns int"));
+        application
+                .withBean(StatusResult.class)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining("has the handler rollback, which returns int"));
     }
 
     @Test

@@ -329,8 +329,9 @@ class CallsIT {
                     .isInstanceOfSatisfying(
                             GlobalTransactionAbortedException.class,
                             thrown -> assertThat(thrown.reason()).isEqualTo("rolled-back"));
-            assertThat(coordinator.decisions()).singleElement().satisfies(request -> assertThat(request.path())
-                    .endsWith("/abort"));
+            assertThat(coordinator.decisions())
+                    .singleElement()
+                    .satisfies(request -> assertThat(request.path()).endsWith("/abort"));
         }
 
         @Test
@@ -394,13 +395,12 @@ class CallsIT {
     class Redirects {
 
         private RestClient client(String kind) {
-            ClientHttpRequestFactoryBuilder<?> builder =
-                    switch (kind) {
-                        case "jdk" -> ClientHttpRequestFactoryBuilder.jdk();
-                        case "reactor" -> ClientHttpRequestFactoryBuilder.reactor();
-                        case "simple" -> ClientHttpRequestFactoryBuilder.simple();
-                        default -> ClientHttpRequestFactoryBuilder.httpComponents();
-                    };
+            ClientHttpRequestFactoryBuilder<?> builder = switch (kind) {
+                case "jdk" -> ClientHttpRequestFactoryBuilder.jdk();
+                case "reactor" -> ClientHttpRequestFactoryBuilder.reactor();
+                case "simple" -> ClientHttpRequestFactoryBuilder.simple();
+                default -> ClientHttpRequestFactoryBuilder.httpComponents();
+            };
             HttpClientSettings noRedirects = HttpClientSettings.defaults().withRedirects(HttpRedirects.DONT_FOLLOW);
             return RestClient.builder()
                     .bufferContent((address, method) -> kind.equals("buffered"))
@@ -608,14 +608,12 @@ class CallsIT {
                     List<Future<?>> calls = new ArrayList<>();
                     for (int i = 0; i < 8; i++) {
                         String text = "parallel-" + i;
-                        Journeys.Work call =
-                                switch (i % 4) {
-                                    case 0 -> () -> callHotel("/write/" + text);
-                                    case 1 -> () -> web(text).block();
-                                    case 2 ->
-                                        () -> travel.bean(HotelFeign.class).write(text);
-                                    default -> () -> jdk(text);
-                                };
+                        Journeys.Work call = switch (i % 4) {
+                            case 0 -> () -> callHotel("/write/" + text);
+                            case 1 -> () -> web(text).block();
+                            case 2 -> () -> travel.bean(HotelFeign.class).write(text);
+                            default -> () -> jdk(text);
+                        };
                         calls.add(threads.submit(() -> {
                             BranchScope.Binding binding = scope.bind();
                             try {
@@ -818,8 +816,9 @@ class CallsIT {
                             "concordat.propagation.hosts",
                             "concordat.propagation.excluded-hosts",
                             "gives up atomicity");
-            assertThat(coordinator.decisions()).singleElement().satisfies(request -> assertThat(request.path())
-                    .endsWith("/abort"));
+            assertThat(coordinator.decisions())
+                    .singleElement()
+                    .satisfies(request -> assertThat(request.path()).endsWith("/abort"));
             assertThat(hotel.notes()).isEmpty();
             assertThat(hotel.unfinished()).isEmpty();
             assertThat(travel.notes()).isEmpty();

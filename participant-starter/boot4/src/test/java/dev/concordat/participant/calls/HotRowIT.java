@@ -71,10 +71,16 @@ class HotRowIT {
             StubCoordinator.Response response = new VotingRounds(services).apply(request);
             if (request.path().endsWith("/commit") && response.status() == 200) {
                 String transaction = request.path().split("/", -1)[3];
-                JsonMapper.shared().readTree(request.body()).path("branches").forEach(branch -> Objects.requireNonNull(
-                                services.get(branch.path("participant").asString()))
-                        .client()
-                        .order("commit", transaction, branch.path("branch").asString()));
+                JsonMapper.shared()
+                        .readTree(request.body())
+                        .path("branches")
+                        .forEach(branch -> Objects.requireNonNull(
+                                        services.get(branch.path("participant").asString()))
+                                .client()
+                                .order(
+                                        "commit",
+                                        transaction,
+                                        branch.path("branch").asString()));
             }
             return response;
         });

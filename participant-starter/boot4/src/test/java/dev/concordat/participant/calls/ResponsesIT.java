@@ -247,8 +247,9 @@ class ResponsesIT {
         void failedDuplicateDoesNotRollBackTheOtherExecutionsBranch() throws Exception {
             CountDownLatch release = bank.bean(CallsController.class).hold();
             CompletableFuture<HttpResponse<String>> failing = bank.client().callAsync("/write-hold-fail/a", header());
-            Awaitility.await().atMost(Duration.ofSeconds(10)).until(() -> !bank.prepared()
-                    .isEmpty());
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(10))
+                    .until(() -> !bank.prepared().isEmpty());
             CompletableFuture<HttpResponse<String>> other = bank.client().callAsync("/write/b", header());
             Awaitility.await()
                     .atMost(Duration.ofSeconds(10))

@@ -105,19 +105,25 @@ final class SharedClients implements AutoCloseable {
                                 .POST(HttpRequest.BodyPublishers.noBody())
                                 .build(),
                         HttpResponse.BodyHandlers.discarding()));
-        add("an executor bean", text -> executor.submit(() -> post(template, text))
-                .get());
-        add("a wrapped executor", text -> wrapped.submit(() -> post(template, text))
-                .get());
+        add(
+                "an executor bean",
+                text -> executor.submit(() -> post(template, text)).get());
+        add(
+                "a wrapped executor",
+                text -> wrapped.submit(() -> post(template, text)).get());
     }
 
     private void addWeb(String name, Supplier<WebClient> client) {
-        byName.put(name, new Shared(client, text -> client.get()
-                .post()
-                .uri(url(text))
-                .retrieve()
-                .toBodilessEntity()
-                .block()));
+        byName.put(
+                name,
+                new Shared(
+                        client,
+                        text -> client.get()
+                                .post()
+                                .uri(url(text))
+                                .retrieve()
+                                .toBodilessEntity()
+                                .block()));
     }
 
     private void addRest(String name, Supplier<RestClient> client) {

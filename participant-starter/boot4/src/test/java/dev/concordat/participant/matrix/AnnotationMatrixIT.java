@@ -56,32 +56,44 @@ class AnnotationMatrixIT {
     @SuppressWarnings("ImmutableEnumChecker")
     enum Cell {
         RETRYABLE_ON_THE_SAME_METHOD(List.of("a"), parts -> parts.steps().retried("a")),
-        RETRYABLE_OUTSIDE(List.of("a"), parts -> parts.around()
-                .retried(() -> parts.steps().alone(() -> parts.writeFailingOnce("a")))),
-        RETRYABLE_INSIDE_WITHOUT_A_TRANSACTION_OF_ITS_OWN(List.of("a", "a"), parts -> parts.steps()
-                .alone(() -> parts.around().retried(() -> parts.writeFailingOnce("a")))),
+        RETRYABLE_OUTSIDE(
+                List.of("a"),
+                parts -> parts.around().retried(() -> parts.steps().alone(() -> parts.writeFailingOnce("a")))),
+        RETRYABLE_INSIDE_WITHOUT_A_TRANSACTION_OF_ITS_OWN(
+                List.of("a", "a"),
+                parts -> parts.steps().alone(() -> parts.around().retried(() -> parts.writeFailingOnce("a")))),
         RETRYABLE_INSIDE_WITH_A_JOINING_TRANSACTION(
                 List.of(), parts -> parts.steps().alone(() -> parts.steps().retried("a"))),
         RESILIENCE4J_ON_THE_SAME_METHOD(List.of("a"), parts -> parts.steps().retriedByResilience4j("a")),
-        RESILIENCE4J_OUTSIDE(List.of("a"), parts -> parts.around()
-                .retriedByResilience4j(() -> parts.steps().alone(() -> parts.writeFailingOnce("a")))),
-        RESILIENCE4J_INSIDE_WITHOUT_A_TRANSACTION_OF_ITS_OWN(List.of("a", "a"), parts -> parts.steps()
-                .alone(() -> parts.around().retriedByResilience4j(() -> parts.writeFailingOnce("a")))),
+        RESILIENCE4J_OUTSIDE(
+                List.of("a"),
+                parts -> parts.around()
+                        .retriedByResilience4j(() -> parts.steps().alone(() -> parts.writeFailingOnce("a")))),
+        RESILIENCE4J_INSIDE_WITHOUT_A_TRANSACTION_OF_ITS_OWN(
+                List.of("a", "a"),
+                parts -> parts.steps()
+                        .alone(() -> parts.around().retriedByResilience4j(() -> parts.writeFailingOnce("a")))),
         RESILIENCE4J_INSIDE_WITH_A_JOINING_TRANSACTION(
                 List.of(), parts -> parts.steps().alone(() -> parts.steps().retriedByResilience4j("a"))),
         ASYNC_ON_THE_SAME_METHOD(List.of("a"), parts -> parts.steps().async("a").join()),
         ASYNC_ON_THE_SAME_METHOD_WHOSE_FUTURE_FAILS(
                 List.of(), parts -> parts.steps().asyncFailing("a").join()),
-        ASYNC_OUTSIDE(List.of("a"), parts -> parts.around()
-                .async(() -> parts.steps().alone(() -> parts.ledger().write("a")))
-                .join()),
-        ASYNC_OUTSIDE_FAILING(List.of(), parts -> parts.around()
-                .async(() -> parts.steps().alone(() -> parts.writeThenFail("a")))
-                .join()),
-        ASYNC_INSIDE(List.of("a", "b"), parts -> parts.steps().alone(() -> {
-            parts.ledger().write("a");
-            parts.around().async(() -> parts.ledger().write("b")).join();
-        })),
+        ASYNC_OUTSIDE(
+                List.of("a"),
+                parts -> parts.around()
+                        .async(() -> parts.steps().alone(() -> parts.ledger().write("a")))
+                        .join()),
+        ASYNC_OUTSIDE_FAILING(
+                List.of(),
+                parts -> parts.around()
+                        .async(() -> parts.steps().alone(() -> parts.writeThenFail("a")))
+                        .join()),
+        ASYNC_INSIDE(
+                List.of("a", "b"),
+                parts -> parts.steps().alone(() -> {
+                    parts.ledger().write("a");
+                    parts.around().async(() -> parts.ledger().write("b")).join();
+                })),
         CACHEABLE_ON_THE_SAME_METHOD(List.of("a"), parts -> {
             assertThat(parts.steps().cached("a")).isEqualTo("a");
             assertThat(parts.steps().cached("a")).isEqualTo("a");
@@ -98,18 +110,25 @@ class AnnotationMatrixIT {
             assertThat(parts.around().cached("k", work)).isEqualTo("k");
             assertThat(parts.around().cached("k", work)).isEqualTo("k");
         }),
-        CACHEABLE_INSIDE(List.of("a"), parts -> parts.steps().alone(() -> {
-            Runnable work = () -> parts.ledger().write("a");
-            assertThat(parts.around().cached("k", work)).isEqualTo("k");
-            assertThat(parts.around().cached("k", work)).isEqualTo("k");
-        })),
+        CACHEABLE_INSIDE(
+                List.of("a"),
+                parts -> parts.steps().alone(() -> {
+                    Runnable work = () -> parts.ledger().write("a");
+                    assertThat(parts.around().cached("k", work)).isEqualTo("k");
+                    assertThat(parts.around().cached("k", work)).isEqualTo("k");
+                })),
         ACCESS_RULE_ON_THE_SAME_METHOD(List.of(), parts -> parts.steps().authorised("a")),
-        ACCESS_RULE_OUTSIDE(List.of(), parts -> parts.around()
-                .authorised(() -> parts.steps().alone(() -> parts.ledger().write("a")))),
-        ACCESS_RULE_INSIDE(List.of(), parts -> parts.steps().alone(() -> {
-            parts.ledger().write("a");
-            parts.around().authorised(() -> parts.ledger().write("b"));
-        })),
+        ACCESS_RULE_OUTSIDE(
+                List.of(),
+                parts -> parts.around()
+                        .authorised(
+                                () -> parts.steps().alone(() -> parts.ledger().write("a")))),
+        ACCESS_RULE_INSIDE(
+                List.of(),
+                parts -> parts.steps().alone(() -> {
+                    parts.ledger().write("a");
+                    parts.around().authorised(() -> parts.ledger().write("b"));
+                })),
         CONCURRENCY_LIMIT_ON_THE_SAME_METHOD(List.of("a", "a", "a"), parts -> {
             AtomicInteger inside = new AtomicInteger();
             Callable<Void> task = () -> {
@@ -131,7 +150,8 @@ class AnnotationMatrixIT {
             }
         }),
         A_FAILURE_THAT_IS_SWALLOWED_OUTSIDE_OF_A_JOINING_METHOD(
-                List.of(), parts -> parts.steps().alone(() -> {
+                List.of(),
+                parts -> parts.steps().alone(() -> {
                     parts.ledger().write("a");
                     try {
                         parts.steps().alone(() -> parts.writeThenFail("b"));

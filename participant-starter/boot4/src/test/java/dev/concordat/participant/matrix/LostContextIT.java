@@ -182,8 +182,10 @@ class LostContextIT {
         ThreadPoolTaskScheduler bean = matrix.bean(ThreadPoolTaskScheduler.class);
 
         assertRejected(
-                on(Runner.JDK_POOL, () -> CompletableFuture.runAsync(() -> ledger.write("a"), bean)
-                        .join()),
+                on(
+                        Runner.JDK_POOL,
+                        () -> CompletableFuture.runAsync(() -> ledger.write("a"), bean)
+                                .join()),
                 "Ledger.write(");
 
         assertThat(matrix.settledRows()).isEmpty();

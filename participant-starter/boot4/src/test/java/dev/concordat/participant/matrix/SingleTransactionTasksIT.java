@@ -105,9 +105,11 @@ class SingleTransactionTasksIT {
 
     private void assertAborts(String reason, Runnable work) {
         assertThatThrownBy(() -> global.alone(work))
-                .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, aborted -> assertThat(aborted.reason())
-                        .as(aborted.getMessage())
-                        .isEqualTo(reason));
+                .isInstanceOfSatisfying(
+                        GlobalTransactionAbortedException.class,
+                        aborted -> assertThat(aborted.reason())
+                                .as(aborted.getMessage())
+                                .isEqualTo(reason));
         assertThat(matrix.settledRows()).isEmpty();
     }
 

@@ -122,8 +122,9 @@ class ThreadsIT {
         });
 
         assertThat(matrix.settledRows()).containsExactly("late");
-        assertThat(matrix.coordinator().decisions()).singleElement().satisfies(request -> assertThat(request.path())
-                .endsWith("/commit"));
+        assertThat(matrix.coordinator().decisions())
+                .singleElement()
+                .satisfies(request -> assertThat(request.path()).endsWith("/commit"));
     }
 
     @Test
@@ -143,8 +144,9 @@ class ThreadsIT {
     }
 
     private List<Runnable> fireAndForget(Runnable work) {
-        return List.of(() -> around.forgotten(work), () -> matrix.bean(ThreadPoolTaskExecutor.class)
-                .execute(work));
+        return List.of(
+                () -> around.forgotten(work),
+                () -> matrix.bean(ThreadPoolTaskExecutor.class).execute(work));
     }
 
     @Test
@@ -181,9 +183,10 @@ class ThreadsIT {
             }
         });
 
-        assertThat(matrix.coordinator().decisions()).singleElement().satisfies(request -> assertThat(
-                        request.body().split("\"vote\":\"prepared\"", -1))
-                .hasSize(2));
+        assertThat(matrix.coordinator().decisions())
+                .singleElement()
+                .satisfies(request -> assertThat(request.body().split("\"vote\":\"prepared\"", -1))
+                        .hasSize(2));
         assertThat(matrix.settledRows()).hasSize(8);
     }
 
@@ -343,9 +346,11 @@ class ThreadsIT {
                 .isInstanceOf(GlobalTransactionAbortedException.class)
                 .hasMessageContaining("stray-thread");
 
-        assertThat(refusals).hasSize(3).allSatisfy(refusal -> assertThat(refusal)
-                .isInstanceOf(StrayThreadException.class)
-                .hasMessageContaining("GlobalTransactionContext.wrap("));
+        assertThat(refusals)
+                .hasSize(3)
+                .allSatisfy(refusal -> assertThat(refusal)
+                        .isInstanceOf(StrayThreadException.class)
+                        .hasMessageContaining("GlobalTransactionContext.wrap("));
         assertThat(matrix.settledRows()).containsExactly("named");
     }
 
@@ -361,8 +366,9 @@ class ThreadsIT {
                         late.complete(catchThrowable(() -> ledger.write("late")));
                     });
                 }))
-                .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, thrown -> assertThat(thrown.reason())
-                        .isEqualTo("unfinished-work"))
+                .isInstanceOfSatisfying(
+                        GlobalTransactionAbortedException.class,
+                        thrown -> assertThat(thrown.reason()).isEqualTo("unfinished-work"))
                 .hasMessageContaining("ThreadsIT")
                 .hasMessageContaining("1 in total");
         ended.countDown();
@@ -408,8 +414,9 @@ class ThreadsIT {
         });
 
         assertThat(failed).isCompletedExceptionally();
-        assertThat(matrix.coordinator().decisions()).singleElement().satisfies(request -> assertThat(request.path())
-                .endsWith("/abort"));
+        assertThat(matrix.coordinator().decisions())
+                .singleElement()
+                .satisfies(request -> assertThat(request.path()).endsWith("/abort"));
         assertThat(matrix.settledRows()).isEmpty();
     }
 
@@ -437,11 +444,13 @@ class ThreadsIT {
 
     @Test
     void failedRequiresNewDoesNotAffectTheOuterTransaction() {
-        global.alone(() -> ledger.writeAround("outer", () -> assertThatThrownBy(() -> futures.requiresNew(() -> {
-                    ledger.write("inner");
-                    throw new IllegalStateException("inner fails");
-                }))
-                .hasMessage("inner fails")));
+        global.alone(() -> ledger.writeAround(
+                "outer",
+                () -> assertThatThrownBy(() -> futures.requiresNew(() -> {
+                            ledger.write("inner");
+                            throw new IllegalStateException("inner fails");
+                        }))
+                        .hasMessage("inner fails")));
 
         assertThat(matrix.settledRows()).containsExactly("outer");
     }
@@ -490,7 +499,8 @@ class ThreadsIT {
     @Test
     void outsideIsRejectedIfALocalTransactionWouldIncludeTheWrite() {
         assertAbortsAfterARefusal(() -> ledger.writeAround(
-                "a", () -> assertThatThrownBy(() -> GlobalTransactionContext.outside(() -> ledger.writeBare("b"))
+                "a",
+                () -> assertThatThrownBy(() -> GlobalTransactionContext.outside(() -> ledger.writeBare("b"))
                                 .run())
                         .isInstanceOf(IllegalTransactionStateException.class)
                         .hasMessageContaining("NOT_SUPPORTED")));
@@ -703,9 +713,10 @@ class ThreadsIT {
                 }
             });
 
-            assertThat(matrix.coordinator().decisions()).singleElement().satisfies(request -> assertThat(
-                            request.body().split("\"vote\":\"prepared\"", -1))
-                    .hasSize(9));
+            assertThat(matrix.coordinator().decisions())
+                    .singleElement()
+                    .satisfies(request -> assertThat(request.body().split("\"vote\":\"prepared\"", -1))
+                            .hasSize(9));
             assertThat(matrix.settledRows()).hasSize(8);
         }
 

@@ -158,8 +158,9 @@ abstract class OnePhaseContract {
     private void assertEndedLocally(long rows, int status) {
         assertThat(rows()).isEqualTo(rows);
         assertThat(coordinator.decisions()).isEmpty();
-        await().pollDelay(Duration.ZERO).atMost(LIMIT).untilAsserted(() -> assertThat(statuses)
-                .containsExactly(status));
+        await().pollDelay(Duration.ZERO)
+                .atMost(LIMIT)
+                .untilAsserted(() -> assertThat(statuses).containsExactly(status));
     }
 
     void assertCommittedInTwoPhases(long rows) {
@@ -281,9 +282,11 @@ abstract class OnePhaseContract {
     @ParameterizedTest
     @EnumSource
     void takesTwoPhasesOnceTheApplicationHasTheId(Style style) {
-        write(style, () -> assertThat(
-                        GlobalTransactionContext.current().orElseThrow().id())
-                .isNotNull());
+        write(
+                style,
+                () -> assertThat(
+                                GlobalTransactionContext.current().orElseThrow().id())
+                        .isNotNull());
 
         assertCommittedInTwoPhases(1);
     }

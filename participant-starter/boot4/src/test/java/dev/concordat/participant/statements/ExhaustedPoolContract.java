@@ -47,8 +47,9 @@ abstract class ExhaustedPoolContract {
 
     private Caller holdAndExhaust(String bean, TransactionRules rules) throws Exception {
         Caller caller = service.new Caller(rules);
-        caller.call(() -> service.local(bean).executeWithoutResult(status -> service.jdbc(bean)
-                .update("insert into item (id, name) values (-1, 'a')")));
+        caller.call(() -> service.local(bean)
+                .executeWithoutResult(
+                        status -> service.jdbc(bean).update("insert into item (id, name) values (-1, 'a')")));
         HikariDataSource pool = service.dataSource(bean).unwrap(HikariDataSource.class);
         while (taken.size() < pool.getMaximumPoolSize() - 1) {
             taken.add(pool.getConnection());

@@ -58,8 +58,8 @@ abstract class LargeObjectsContract {
     }
 
     private void store(String text) {
-        service.local.executeWithoutResult(
-                status -> service.jdbc.update("insert into item (name, parent) values (?, ?)", statement -> {
+        service.local.executeWithoutResult(status ->
+                service.jdbc.update("insert into item (name, parent) values (?, ?)", statement -> {
                     statement.setString(1, text);
                     statement.setBlob(2, new ByteArrayInputStream(text.getBytes(UTF_8)));
                 }));

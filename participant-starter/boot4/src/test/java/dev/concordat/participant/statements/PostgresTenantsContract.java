@@ -196,8 +196,9 @@ abstract class PostgresTenantsContract extends TenantsContract {
         check(Mode.ALLOW, Set.of(), hiding);
         assertThat(output).doesNotContain(SessionSettingsCheck.NAMES);
         assertThatThrownBy(() -> check(Mode.REJECT, Set.of(), hiding))
-                .isInstanceOfSatisfying(InvalidSettingException.class, failure -> assertThat(failure.remedy())
-                        .contains(SessionSettingsCheck.NAMES + "=app.tenant"));
+                .isInstanceOfSatisfying(
+                        InvalidSettingException.class,
+                        failure -> assertThat(failure.remedy()).contains(SessionSettingsCheck.NAMES + "=app.tenant"));
         assertThatThrownBy(() -> check(Mode.REJECT, Set.of("app.misspelt"), hiding))
                 .isInstanceOf(InvalidSettingException.class);
 

@@ -164,8 +164,9 @@ abstract class ReadIsolationContract {
             int balance = Integer.parseInt(read.get());
             if (bothHaveRead.await(1, TimeUnit.MINUTES) == 0 && !readsLock) {
                 // Overlapping writes would conflict even without the reads.
-                await().pollInSameThread().atMost(Duration.ofMinutes(1)).until(() -> !service.committed("main")
-                        .contains(Integer.toString(before)));
+                await().pollInSameThread()
+                        .atMost(Duration.ofMinutes(1))
+                        .until(() -> !service.committed("main").contains(Integer.toString(before)));
             }
             writing.executeWithoutResult(status ->
                     service.jdbc(pool).update("update item set name = ? where id = -1", Integer.toString(balance + 1)));

@@ -113,9 +113,9 @@ abstract class RequiresNewContract {
     void withoutAChoiceWritesAreRefusedButNotReads() throws Exception {
         service.global(
                 () -> methods.requiresNew(() -> assertThat(names(service.jdbc)).isEmpty()));
-        service.global(
-                () -> GlobalTransactionContext.outside(() -> methods.requiresNew(() -> add(service.jdbc, "outside")))
-                        .run());
+        service.global(() -> GlobalTransactionContext.outside(
+                        () -> methods.requiresNew(() -> add(service.jdbc, "outside")))
+                .run());
 
         assertThatThrownBy(() -> service.global(() -> methods.requiresNew(() -> add(service.jdbc, "a"))))
                 .isInstanceOf(BranchRefusedException.class)

@@ -138,9 +138,10 @@ final class StatementsService implements AutoCloseable {
         } else {
             createMySqlSchemas();
         }
-        schemas.keySet().forEach(name -> plain(name)
-                .execute("create table item (id " + (postgres ? "bigserial" : "bigint auto_increment")
-                        + " primary key, name varchar(40) not null unique, parent bigint)"));
+        schemas.keySet()
+                .forEach(name -> plain(name)
+                        .execute("create table item (id " + (postgres ? "bigserial" : "bigint auto_increment")
+                                + " primary key, name varchar(40) not null unique, parent bigint)"));
         plain("main")
                 .execute(
                         postgres

@@ -138,10 +138,11 @@ class InnerRequestsTest {
 
     @Test
     void aFiltersRequestOutsideReactorsContextHasItsOwnBranch() {
-        post(webClient().filter((request, next) -> Mono.fromFuture(next.exchange(to(server.url("/audit"), request))
-                        .flatMap(ClientResponse::releaseBody)
-                        .toFuture())
-                .then(next.exchange(request))));
+        post(webClient()
+                .filter((request, next) -> Mono.fromFuture(next.exchange(to(server.url("/audit"), request))
+                                .flatMap(ClientResponse::releaseBody)
+                                .toFuture())
+                        .then(next.exchange(request))));
 
         assertThat(transaction.committed()).containsExactly("1", "2");
     }
@@ -209,11 +210,12 @@ class InnerRequestsTest {
     void aFiltersCallThroughAnotherClientIsItsOwnCall() {
         WebClient other = webClient().build();
 
-        post(webClient().filter((request, next) -> other.post()
-                .uri(server.url("/audit"))
-                .retrieve()
-                .toBodilessEntity()
-                .then(next.exchange(request))));
+        post(webClient()
+                .filter((request, next) -> other.post()
+                        .uri(server.url("/audit"))
+                        .retrieve()
+                        .toBodilessEntity()
+                        .then(next.exchange(request))));
 
         assertThat(transaction.committed()).containsExactlyInAnyOrder("1", "2");
     }

@@ -94,8 +94,10 @@ class NonRedirectingRequestFactoryTest {
                         String.valueOf(nonRedirecting.getHeaders().getFirst(TransactionHeader.NAME))))
                 .isEqualTo(TransactionHeader.parse(HEADER).withRedirectsReported());
         assertThat(nonRedirecting.text()).isEqualTo("two beds");
-        assertThat(response).isInstanceOfSatisfying(DeferredResponse.class, still -> assertThat(still.followRedirects())
-                .isEqualTo(follows));
+        assertThat(response)
+                .isInstanceOfSatisfying(
+                        DeferredResponse.class,
+                        still -> assertThat(still.followRedirects()).isEqualTo(follows));
     }
 
     @Test

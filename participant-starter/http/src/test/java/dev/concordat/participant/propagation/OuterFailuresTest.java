@@ -321,9 +321,11 @@ class OuterFailuresTest {
     @Test
     void aWebClientsFilterMustNotSendTheSameWriteTwice() {
         WebClient client = bean(webClient(), WebClient.Builder.class)
-                .filters(filters -> filters.add(0, (request, next) -> next.exchange(request)
-                        .flatMap(ClientResponse::releaseBody)
-                        .then(next.exchange(request))))
+                .filters(filters -> filters.add(
+                        0,
+                        (request, next) -> next.exchange(request)
+                                .flatMap(ClientResponse::releaseBody)
+                                .then(next.exchange(request))))
                 .build();
 
         client.get().uri(ok).retrieve().toBodilessEntity().block();

@@ -50,7 +50,8 @@ class OutgoingCallTest {
 
         assertThat(boundTransaction.registry.sealForCompletion())
                 .isInstanceOfSatisfying(
-                        CompletionIntent.NothingToCommit.class, nothingToCommit -> assertThat(nothingToCommit.leftOut())
+                        CompletionIntent.NothingToCommit.class,
+                        nothingToCommit -> assertThat(nothingToCommit.leftOut())
                                 .extracting(BranchRequest::branch)
                                 .containsExactly("1"));
     }

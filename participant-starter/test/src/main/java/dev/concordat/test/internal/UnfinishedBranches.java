@@ -99,11 +99,12 @@ final class UnfinishedBranches {
                 .flatMap(resource -> resource.inDoubt().stream())
                 .map(PreparedBranch::branch)
                 .filter(key -> !StepIds.isStep(key.branch()));
-        Stream<BranchKey> steps = tester.inPhaseTwo().stream().flatMap(view -> view.branches().stream()
-                .filter(branch ->
-                        branch.kind() != null && !Set.of("committed", "aborted").contains(branch.state()))
-                .map(branch ->
-                        new BranchKey(TransactionId.parse(view.transaction()), new BranchId(branch.branch()), null)));
+        Stream<BranchKey> steps = tester.inPhaseTwo().stream()
+                .flatMap(view -> view.branches().stream()
+                        .filter(branch -> branch.kind() != null
+                                && !Set.of("committed", "aborted").contains(branch.state()))
+                        .map(branch -> new BranchKey(
+                                TransactionId.parse(view.transaction()), new BranchId(branch.branch()), null)));
         return Stream.concat(prepared, steps)
                 .filter(branch -> !reported.contains(branch))
                 .distinct()

@@ -86,8 +86,9 @@ public abstract class ParticipantResourceContract<R extends ParticipantResource>
         R other = instance(enlister);
 
         // A resource may skip a scan, so the assertions use the listing that had the branch.
-        List<PreparedBranch> listed = retryUntil(other::inDoubt, all -> all.stream()
-                .anyMatch(found -> found.branch().equals(branch)));
+        List<PreparedBranch> listed = retryUntil(
+                other::inDoubt,
+                all -> all.stream().anyMatch(found -> found.branch().equals(branch)));
 
         assertThat(listed)
                 .filteredOn(found -> found.branch().equals(branch))

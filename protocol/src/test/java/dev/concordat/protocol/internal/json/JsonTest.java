@@ -92,11 +92,12 @@ class JsonTest {
                 List.of(new Booking(new BigDecimal("10.50"), LocalDate.of(2030, 1, 2), Instant.EPOCH, null));
         String text = writer.write(bookings);
 
-        assertThat(application()).allSatisfy(reader -> assertThat(reader.readNullable(
-                        text,
-                        ResolvableType.forClassWithGenerics(List.class, Booking.class)
-                                .getType()))
-                .isEqualTo(bookings));
+        assertThat(application())
+                .allSatisfy(reader -> assertThat(reader.readNullable(
+                                text,
+                                ResolvableType.forClassWithGenerics(List.class, Booking.class)
+                                        .getType()))
+                        .isEqualTo(bookings));
     }
 
     static class Audited {

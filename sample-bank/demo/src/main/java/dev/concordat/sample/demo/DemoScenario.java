@@ -83,12 +83,14 @@ final class DemoScenario {
         LeaderLookup lookup = new LeaderLookup(Map.of());
         List<Server> nodes = deployment.coordinators();
         List<Server> found = new ArrayList<>();
-        waitFor(LEADER_SECONDS, () -> nodes.stream()
-                .flatMap(node -> lookup.reportedBy(node.url()).stream())
-                .flatMap(id -> nodes.stream().filter(node -> node.name().equals(id)))
-                .findFirst()
-                .map(found::add)
-                .isPresent());
+        waitFor(
+                LEADER_SECONDS,
+                () -> nodes.stream()
+                        .flatMap(node -> lookup.reportedBy(node.url()).stream())
+                        .flatMap(id -> nodes.stream().filter(node -> node.name().equals(id)))
+                        .findFirst()
+                        .map(found::add)
+                        .isPresent());
         if (found.isEmpty()) {
             throw new IllegalStateException("no coordinator reports a leader; see " + settings.logs());
         }

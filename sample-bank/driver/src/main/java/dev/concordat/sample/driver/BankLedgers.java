@@ -28,8 +28,9 @@ public final class BankLedgers {
         long initial = 0;
         for (ServiceDatabase bank : banks) {
             Queries.forEachRow(
-                    bank, "select transaction_id, amount_cents from ledger_entry", row -> legs.computeIfAbsent(
-                                    row.getString(1), id -> new ArrayList<>())
+                    bank,
+                    "select transaction_id, amount_cents from ledger_entry",
+                    row -> legs.computeIfAbsent(row.getString(1), id -> new ArrayList<>())
                             .add(row.getLong(2)));
             Queries.forEachRow(bank, WRONG_BALANCES, row -> wrongBalances.add(bank.name() + "/" + row.getInt(1)));
             total += number(bank, "select sum(balance_cents) from account");

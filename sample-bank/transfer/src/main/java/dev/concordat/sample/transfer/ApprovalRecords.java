@@ -35,12 +35,11 @@ class ApprovalRecords {
 
     void markCancelled(String id, String from, String to, long cents) {
         CancelReason reason = TccContext.current().cancelReason();
-        String status =
-                switch (reason.kind()) {
-                    case REJECTED, OPERATOR -> "rejected";
-                    case EXPIRED -> "expired";
-                    default -> "failed";
-                };
+        String status = switch (reason.kind()) {
+            case REJECTED, OPERATOR -> "rejected";
+            case EXPIRED -> "expired";
+            default -> "failed";
+        };
         close(id, status, reason.text());
     }
 

@@ -10,10 +10,10 @@ public final class Threads {
 
     /** Runs the work once on each of that many new threads, and waits for them. Throws if one of them does. */
     public static void run(int count, Runnable work) {
-        CompletableFuture.allOf(
-                        Stream.generate(() -> CompletableFuture.runAsync(work, task -> new Thread(task).start()))
-                                .limit(count)
-                                .toArray(CompletableFuture[]::new))
+        CompletableFuture.allOf(Stream.generate(
+                                () -> CompletableFuture.runAsync(work, task -> new Thread(task).start()))
+                        .limit(count)
+                        .toArray(CompletableFuture[]::new))
                 .join();
     }
 }

@@ -29,12 +29,13 @@ class CoordinatorNodeTest {
                 .formatted(nodes.get(0).raftPort(), nodes.get(1).raftPort());
 
         assertThat(nodes).extracting(CoordinatorNode::name).containsExactly("a", "b");
-        assertThat(nodes).allSatisfy(node -> assertThat(node.arguments())
-                .containsExactlyInAnyOrder(
-                        "--server.port=" + node.url().getPort(),
-                        "--concordat.node-id=" + node.name(),
-                        "--concordat.data-dir=" + DATA.resolve(node.name()),
-                        members));
+        assertThat(nodes)
+                .allSatisfy(node -> assertThat(node.arguments())
+                        .containsExactlyInAnyOrder(
+                                "--server.port=" + node.url().getPort(),
+                                "--concordat.node-id=" + node.name(),
+                                "--concordat.data-dir=" + DATA.resolve(node.name()),
+                                members));
     }
 
     @Test

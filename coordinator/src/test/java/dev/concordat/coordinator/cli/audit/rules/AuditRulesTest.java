@@ -639,9 +639,11 @@ class AuditRulesTest {
         EvidenceBuilder scene = new EvidenceBuilder();
         IntStream.range(0, 22).forEach(number -> scene.unreadable("concordat:" + number));
 
-        assertThat(scene.findings()).singleElement().satisfies(finding -> assertThat(finding.text())
-                .contains("concordat:19 and 2 more")
-                .doesNotContain("concordat:20"));
+        assertThat(scene.findings())
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.text())
+                        .contains("concordat:19 and 2 more")
+                        .doesNotContain("concordat:20"));
     }
 
     @Test

@@ -34,8 +34,9 @@ class PurgeHorizonTest {
         EvidenceBuilder scene = withoutRow("committed").committed();
 
         assertThat(rules(scene, RESTORED)).isEmpty();
-        assertThat(NO_EXPLANATION).allSatisfy(purgeHorizon -> assertThat(rules(scene, purgeHorizon))
-                .containsExactly(Rule.ACKNOWLEDGED_WITHOUT_ROW));
+        assertThat(NO_EXPLANATION)
+                .allSatisfy(purgeHorizon ->
+                        assertThat(rules(scene, purgeHorizon)).containsExactly(Rule.ACKNOWLEDGED_WITHOUT_ROW));
     }
 
     @Test
@@ -44,8 +45,9 @@ class PurgeHorizonTest {
 
         assertThat(rules(scene, RESTORED)).containsExactly(Rule.IN_DOUBT_UNDELIVERED);
         assertThat(scene.findings().getFirst().text()).contains("may have been purged");
-        assertThat(NO_EXPLANATION).allSatisfy(purgeHorizon -> assertThat(rules(scene, purgeHorizon))
-                .containsExactly(Rule.PREPARED_BRANCH_LOST));
+        assertThat(NO_EXPLANATION)
+                .allSatisfy(purgeHorizon ->
+                        assertThat(rules(scene, purgeHorizon)).containsExactly(Rule.PREPARED_BRANCH_LOST));
     }
 
     @Test

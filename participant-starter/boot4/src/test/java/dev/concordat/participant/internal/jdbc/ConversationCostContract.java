@@ -188,12 +188,17 @@ public abstract class ConversationCostContract {
     }
 
     private int call(HolderLocator locator, BranchKey key, int number, @Nullable HolderList list, ScopePolicy policy) {
-        return call(locator, key, number, list, policy, () -> new TransactionTemplate(
-                        new DataSourceTransactionManager(dataSource()))
-                .executeWithoutResult(status -> new JdbcTemplate(dataSource())
-                        .update(
-                                "insert into note (text) values (?)",
-                                UUID.randomUUID().toString())));
+        return call(
+                locator,
+                key,
+                number,
+                list,
+                policy,
+                () -> new TransactionTemplate(new DataSourceTransactionManager(dataSource()))
+                        .executeWithoutResult(status -> new JdbcTemplate(dataSource())
+                                .update(
+                                        "insert into note (text) values (?)",
+                                        UUID.randomUUID().toString())));
     }
 
     private int call(

@@ -59,8 +59,9 @@ public final class LostHost {
                     .until(() -> service.hold(insert("later"), "bank"), Objects::nonNull);
             assertThat(service.deliver(Order.PREPARE, later)).isEqualTo(Vote.PREPARED);
             assertThat(service.deliver(Order.COMMIT, later)).isEqualTo(CommitResult.DONE);
-            assertThat(open).allSatisfy(key -> assertThat(service.deliver(Order.ABORT, key))
-                    .isEqualTo(AbortResult.DONE));
+            assertThat(open)
+                    .allSatisfy(
+                            key -> assertThat(service.deliver(Order.ABORT, key)).isEqualTo(AbortResult.DONE));
             assertThat(service.health().getDetails().toString()).doesNotContain("databaseProblem");
         }
     }

@@ -74,9 +74,11 @@ public final class MemberLookup {
     }
 
     private Optional<AccessibleObject> find(Class<?> type) {
-        return Objects.requireNonNull(found.computeIfAbsent(type, key -> candidates(key)
-                .filter(AccessibleObject::trySetAccessible)
-                .findFirst()));
+        return Objects.requireNonNull(found.computeIfAbsent(
+                type,
+                key -> candidates(key)
+                        .filter(AccessibleObject::trySetAccessible)
+                        .findFirst()));
     }
 
     private Stream<AccessibleObject> candidates(Class<?> type) {

@@ -111,10 +111,12 @@ class InDoubtResolverTest {
 
         runRound();
 
-        assertThat(coordinator.requests()).singleElement().satisfies(request -> assertThat(request.body())
-                .contains("\"participant\":\"bank\"")
-                .contains("\"branch\":\"2\",\"expired\":true")
-                .doesNotContain("\"branch\":\"1\",\"expired\":true"));
+        assertThat(coordinator.requests())
+                .singleElement()
+                .satisfies(request -> assertThat(request.body())
+                        .contains("\"participant\":\"bank\"")
+                        .contains("\"branch\":\"2\",\"expired\":true")
+                        .doesNotContain("\"branch\":\"1\",\"expired\":true"));
     }
 
     @Test

@@ -144,9 +144,10 @@ class LockWaitsIT {
                     }))
                     .hasMessage("not found");
 
-            assertThat(BranchScope.current().orElseThrow().failureHint()).hasValueSatisfying(hint -> assertThat(hint)
-                    .contains("branch 2 has used note, in which branch 1")
-                    .contains("@Transactional"));
+            assertThat(BranchScope.current().orElseThrow().failureHint())
+                    .hasValueSatisfying(hint -> assertThat(hint)
+                            .contains("branch 2 has used note, in which branch 1")
+                            .contains("@Transactional"));
         } finally {
             binding.close();
         }

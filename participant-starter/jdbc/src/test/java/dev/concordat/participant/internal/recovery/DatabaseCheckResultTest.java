@@ -51,11 +51,13 @@ class DatabaseCheckResultTest {
 
         givenStatus(10, false);
         assertThatThrownBy(() -> checker.checkAtStartup("orders"))
-                .isInstanceOfSatisfying(UnfitDatabaseException.class, unfit -> assertThat(unfit.findings())
-                        .singleElement()
-                        .extracting(Diagnosis::problem)
-                        .asString()
-                        .contains("concordat_fence is missing"));
+                .isInstanceOfSatisfying(
+                        UnfitDatabaseException.class,
+                        unfit -> assertThat(unfit.findings())
+                                .singleElement()
+                                .extracting(Diagnosis::problem)
+                                .asString()
+                                .contains("concordat_fence is missing"));
     }
 
     @Test

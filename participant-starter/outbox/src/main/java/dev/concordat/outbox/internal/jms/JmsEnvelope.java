@@ -141,15 +141,14 @@ record JmsEnvelope(
             byte @Nullable [] payload,
             BiConsumer<String, Exception> onSkipped)
             throws JMSException, IOException {
-        jakarta.jms.Message message =
-                switch (body) {
-                    case NONE -> session.createMessage();
-                    case TEXT ->
-                        session.createTextMessage(payload == null ? null : new String(payload, StandardCharsets.UTF_8));
-                    case BYTES -> session.createBytesMessage();
-                    case MAP -> session.createMapMessage();
-                    case OBJECT -> session.createObjectMessage(payload == null ? null : deserialize(payload));
-                };
+        jakarta.jms.Message message = switch (body) {
+            case NONE -> session.createMessage();
+            case TEXT ->
+                session.createTextMessage(payload == null ? null : new String(payload, StandardCharsets.UTF_8));
+            case BYTES -> session.createBytesMessage();
+            case MAP -> session.createMapMessage();
+            case OBJECT -> session.createObjectMessage(payload == null ? null : deserialize(payload));
+        };
         if (message instanceof BytesMessage bytes && payload != null) {
             bytes.writeBytes(payload);
         }

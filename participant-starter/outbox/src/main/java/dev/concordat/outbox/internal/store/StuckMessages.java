@@ -50,11 +50,13 @@ public final class StuckMessages {
 
     /** Ends the pause before the next attempt, and returns the number of messages. */
     public int retry(Filter filter) {
-        return change(filter, (store, ids) -> store.jdbc()
-                .batchUpdate(
-                        "update " + store.table().name() + " set retry_at = "
-                                + store.table().dialect().now() + " where id = ? and retry_at is not null",
-                        ids.stream().map(id -> new Object[] {id}).toList()));
+        return change(
+                filter,
+                (store, ids) -> store.jdbc()
+                        .batchUpdate(
+                                "update " + store.table().name() + " set retry_at = "
+                                        + store.table().dialect().now() + " where id = ? and retry_at is not null",
+                                ids.stream().map(id -> new Object[] {id}).toList()));
     }
 
     /** Deletes messages and returns their number. An attempt that is in flight may still succeed. */

@@ -51,8 +51,9 @@ public final class StreamCapture implements DefaultBinderFactory.Listener, Smart
         for (String binder : binders) {
             beans.getBean(Channels.class)
                     .add(new LazyChannel(
-                            PREFIX + binder, () -> channel(binder), () -> Optional.ofNullable(channels.get(binder))
-                                    .ifPresent(Channel::close)));
+                            PREFIX + binder,
+                            () -> channel(binder),
+                            () -> Optional.ofNullable(channels.get(binder)).ifPresent(Channel::close)));
         }
     }
 

@@ -101,9 +101,11 @@ public final class InMemoryCoordinator implements AutoCloseable {
 
     /** Waits briefly until the branches have acknowledged every decision. */
     public void awaitDeliveries() {
-        Wait.until(Duration.ofSeconds(2), () -> transactions.views().stream()
-                .noneMatch(view ->
-                        view.status().equals("committing") || view.status().equals("aborting")));
+        Wait.until(
+                Duration.ofSeconds(2),
+                () -> transactions.views().stream()
+                        .noneMatch(view -> view.status().equals("committing")
+                                || view.status().equals("aborting")));
     }
 
     @Override

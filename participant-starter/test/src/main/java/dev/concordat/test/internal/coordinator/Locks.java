@@ -41,8 +41,11 @@ final class Locks {
 
     private void addLockRoutes(Router router, String path, Function<Router.Request, String> nameOf) {
         router.add("PUT", path, request -> acquireTimed(new LockName(nameOf.apply(request)).value(), request));
-        router.add("GET", path, request -> held(nameOf.apply(request))
-                .orElseThrow(() -> new Problem(404, "lock-not-held", "The lock is free.")));
+        router.add(
+                "GET",
+                path,
+                request -> held(nameOf.apply(request))
+                        .orElseThrow(() -> new Problem(404, "lock-not-held", "The lock is free.")));
         router.add("DELETE", path, request -> {
             release(nameOf.apply(request), Long.parseLong(Problem.required(request.parameter("token"), "token")));
             return new Response(204, null);
@@ -71,8 +74,9 @@ final class Locks {
         if (view.decision() != null) {
             throw Problem.conflict("transaction-committed", "The transaction is committed.");
         }
-        if (names.stream().flatMap(name -> held(name).stream()).anyMatch(lock -> !id.value()
-                .equals(lock.transaction()))) {
+        if (names.stream()
+                .flatMap(name -> held(name).stream())
+                .anyMatch(lock -> !id.value().equals(lock.transaction()))) {
             return false;
         }
         names.forEach(name -> locks.computeIfAbsent(

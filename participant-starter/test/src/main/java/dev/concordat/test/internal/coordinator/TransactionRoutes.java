@@ -41,9 +41,10 @@ final class TransactionRoutes {
     }
 
     void addTo(Router router) {
-        router.add("GET", "/v1/transactions/*", request -> transactions
-                .get(id(request))
-                .view());
+        router.add(
+                "GET",
+                "/v1/transactions/*",
+                request -> transactions.get(id(request)).view());
         router.add("PUT", "/v1/sagas/*", this::beginSaga);
         router.add("POST", "/v1/transactions/*/branches", this::enlist);
         router.add(
@@ -53,9 +54,10 @@ final class TransactionRoutes {
         router.add("POST", "/v1/transactions/*/abort", this::abort);
         router.add("POST", "/v1/commits", this::commitAll);
         router.add("POST", "/v1/outcomes", this::outcomes);
-        router.add("POST", ListenerReport.PATH, request -> transactions
-                .listeners()
-                .receive(request.body(ListenerReport.class)));
+        router.add(
+                "POST",
+                ListenerReport.PATH,
+                request -> transactions.listeners().receive(request.body(ListenerReport.class)));
     }
 
     private static TransactionId id(Router.Request request) {

@@ -79,9 +79,10 @@ public final class Transactions {
 
     private TransactionView begin(TransactionId id, BeginRequest request, Transaction.Kind kind) {
         Duration timeout = Objects.requireNonNullElse(request.timeout(), DEFAULT_TIMEOUT);
-        return all.computeIfAbsent(id, key -> new Transaction(
-                                id, request.name(), Instant.now().plus(timeout), kind)
-                        .addLabel(request.label()))
+        return all.computeIfAbsent(
+                        id,
+                        key -> new Transaction(id, request.name(), Instant.now().plus(timeout), kind)
+                                .addLabel(request.label()))
                 .view();
     }
 

@@ -142,9 +142,11 @@ class TestKitTest {
         assertThatThrownBy(() -> shop.addOnce("book")).isInstanceOf(UnknownOutcomeException.class);
 
         assertThat(shop.addOnce("book")).isEqualTo(Receipt.response("book"));
-        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
-                        jdbc.sql("select item from orders").query(String.class).list())
-                .containsExactly("book"));
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(jdbc.sql("select item from orders")
+                                .query(String.class)
+                                .list())
+                        .containsExactly("book"));
         assertThat(concordat.transactions()).hasSize(1);
     }
 

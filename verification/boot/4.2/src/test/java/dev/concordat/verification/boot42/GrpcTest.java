@@ -189,11 +189,12 @@ class GrpcTest {
     void nothingStaysPrepared() {
         channel.shutdownNow();
         cleanup.forEach(Runnable::run);
-        await().atMost(Duration.ofMinutes(1)).pollDelay(Duration.ZERO).until(() -> jdbc.sql(
-                        "select gid from pg_prepared_xacts")
-                .query()
-                .listOfRows()
-                .isEmpty());
+        await().atMost(Duration.ofMinutes(1))
+                .pollDelay(Duration.ZERO)
+                .until(() -> jdbc.sql("select gid from pg_prepared_xacts")
+                        .query()
+                        .listOfRows()
+                        .isEmpty());
     }
 
     @ParameterizedTest
@@ -393,8 +394,9 @@ class GrpcTest {
     @Test
     void anEarlierStreamToAServerWithoutTheStarterIsRejected() throws IOException {
         StreamObserver<String> requests = chat(withoutStarter(), new Messages());
-        assertAborts("streaming-call", () -> assertThatThrownBy(() -> requests.onNext("inside"))
-                .hasMessageContaining("opened outside"));
+        assertAborts(
+                "streaming-call",
+                () -> assertThatThrownBy(() -> requests.onNext("inside")).hasMessageContaining("opened outside"));
     }
 
     @Test
@@ -409,16 +411,21 @@ class GrpcTest {
     @Test
     void aStreamMayReadButNotWrite() {
         commit(() -> assertThat(stream(channel, "count")).containsExactly("0"));
-        assertAborts("streaming-call", () -> assertThatThrownBy(() -> stream(channel, "plain"))
-                .hasMessageContaining("Write with unary calls"));
+        assertAborts(
+                "streaming-call",
+                () -> assertThatThrownBy(() -> stream(channel, "plain"))
+                        .hasMessageContaining("Write with unary calls"));
     }
 
     @Test
     void aStrayThreadMayNotWrite() {
-        assertAborts("stray-thread", () -> CompletableFuture.runAsync(
-                        () -> assertThatThrownBy(() -> call(channel, "plain")).isInstanceOf(StrayThreadException.class),
-                        task -> new Thread(task).start())
-                .join());
+        assertAborts(
+                "stray-thread",
+                () -> CompletableFuture.runAsync(
+                                () -> assertThatThrownBy(() -> call(channel, "plain"))
+                                        .isInstanceOf(StrayThreadException.class),
+                                task -> new Thread(task).start())
+                        .join());
     }
 
     @Test
@@ -709,8 +716,9 @@ class GrpcTest {
 
     private void assertAborts(String reason, Runnable work) {
         assertThatThrownBy(() -> commit(work))
-                .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, aborted -> assertThat(aborted.reason())
-                        .isEqualTo(reason));
+                .isInstanceOfSatisfying(
+                        GlobalTransactionAbortedException.class,
+                        aborted -> assertThat(aborted.reason()).isEqualTo(reason));
         assertThat(items()).isEmpty();
     }
 

@@ -97,9 +97,11 @@ class Stock implements BindableService {
         });
         switch (request) {
             case "count" ->
-                respond(response, local.execute(status -> jdbc.sql("select count(*) from items")
-                        .query(String.class)
-                        .single()));
+                respond(
+                        response,
+                        local.execute(status -> jdbc.sql("select count(*) from items")
+                                .query(String.class)
+                                .single()));
             case "sell" -> {
                 jdbc.sql("update items set name = name || '+'").update();
                 respond(response, "sold");

@@ -57,8 +57,9 @@ public final class Firewall {
     /** Returns the {@code iptables-restore} input for the host. */
     static String table(Host host, List<PacketRule> rules) {
         StringBuilder text = new StringBuilder("*filter\n:INPUT ACCEPT [0:0]\n:OUTPUT ACCEPT [0:0]\n");
-        rules.stream().flatMap(rule -> lines(host, rule)).forEach(line -> text.append(line)
-                .append('\n'));
+        rules.stream()
+                .flatMap(rule -> lines(host, rule))
+                .forEach(line -> text.append(line).append('\n'));
         return text.append("COMMIT\n").toString();
     }
 

@@ -84,8 +84,9 @@ public final class QuiescentAudit {
         violations.addAll(stub.branches().contradictions());
         violations.addAll(retryUntilClean(DRAIN_TIMEOUT, this::checkDelivered));
         violations.addAll(retryUntilClean(DRAIN_TIMEOUT, this::checkFinished));
-        history.all().forEach((transaction, observations) -> HistoryCheck.of(observations)
-                .forEach(violation -> violations.add(transaction + ": " + violation)));
+        history.all()
+                .forEach((transaction, observations) -> HistoryCheck.of(observations)
+                        .forEach(violation -> violations.add(transaction + ": " + violation)));
         return violations.stream().distinct().toList();
     }
 

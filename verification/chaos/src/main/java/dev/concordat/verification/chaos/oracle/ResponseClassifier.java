@@ -37,19 +37,17 @@ final class ResponseClassifier {
 
     private static ObservedResult decided(Operation operation, JsonNode body) {
         String decision = body.path("decision").asString("");
-        ObservedResult result =
-                switch (decision) {
-                    case "commit" -> ObservedResult.COMMITTED;
-                    case "abort" -> ObservedResult.ABORTED;
-                    default -> ObservedResult.ACTIVE;
-                };
-        boolean possible =
-                switch (operation) {
-                    case COMMIT -> result == ObservedResult.COMMITTED;
-                    case ABORT -> result == ObservedResult.ABORTED;
-                    case ENLIST -> result == ObservedResult.ACTIVE;
-                    case BEGIN, GET -> true;
-                };
+        ObservedResult result = switch (decision) {
+            case "commit" -> ObservedResult.COMMITTED;
+            case "abort" -> ObservedResult.ABORTED;
+            default -> ObservedResult.ACTIVE;
+        };
+        boolean possible = switch (operation) {
+            case COMMIT -> result == ObservedResult.COMMITTED;
+            case ABORT -> result == ObservedResult.ABORTED;
+            case ENLIST -> result == ObservedResult.ACTIVE;
+            case BEGIN, GET -> true;
+        };
         return possible ? result : ObservedResult.UNEXPECTED;
     }
 

@@ -122,8 +122,9 @@ final class FaultInjector {
         long deadline = System.nanoTime() + millis * 1_000_000;
         while (System.nanoTime() < deadline) {
             for (Host host : hosts) {
-                testBed.hosts().stream().filter(peer -> !peer.equals(host)).forEach(peer -> testBed.network()
-                        .resetConnections(host, peer));
+                testBed.hosts().stream()
+                        .filter(peer -> !peer.equals(host))
+                        .forEach(peer -> testBed.network().resetConnections(host, peer));
             }
             Sleep.millis(everyMillis);
         }

@@ -41,9 +41,10 @@ class CommitBatchCrashIT {
     private final CrashFixture fixture = SharedCrashFixture.get();
 
     static Stream<Arguments> rows() {
-        return Stream.of(FailureMode.THROW, FailureMode.KILL).flatMap(mode -> Stream.of(BatchPoint.values())
-                .filter(point -> point.name().matches(System.getProperty("crash.points", ".*")))
-                .map(point -> Arguments.of(mode, point)));
+        return Stream.of(FailureMode.THROW, FailureMode.KILL)
+                .flatMap(mode -> Stream.of(BatchPoint.values())
+                        .filter(point -> point.name().matches(System.getProperty("crash.points", ".*")))
+                        .map(point -> Arguments.of(mode, point)));
     }
 
     @Test

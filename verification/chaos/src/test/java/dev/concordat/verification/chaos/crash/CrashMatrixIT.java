@@ -47,13 +47,11 @@ class CrashMatrixIT {
     /** Empty in a default build. */
     private static final String NAMED = System.getProperty("crash.ways", "");
 
-    private static final List<FailureMode> WAYS =
-            switch (NAMED) {
-                case "" -> List.of(FailureMode.KILL);
-                case "all" -> List.of(FailureMode.values());
-                default ->
-                    Arrays.stream(NAMED.split(",")).map(FailureMode::named).toList();
-            };
+    private static final List<FailureMode> WAYS = switch (NAMED) {
+        case "" -> List.of(FailureMode.KILL);
+        case "all" -> List.of(FailureMode.values());
+        default -> Arrays.stream(NAMED.split(",")).map(FailureMode::named).toList();
+    };
 
     private static CrashFixture crashFixture;
 
@@ -68,10 +66,11 @@ class CrashMatrixIT {
     }
 
     private static Stream<Arguments> rowsOf(PrepareMode mode, Set<CrashPoint> points) {
-        return WAYS.stream().flatMap(failureMode -> points.stream()
-                .filter(point -> point.name().matches(System.getProperty("crash.points", ".*")))
-                .filter(failureMode::appliesTo)
-                .map(point -> Arguments.of(failureMode, point, mode)));
+        return WAYS.stream()
+                .flatMap(failureMode -> points.stream()
+                        .filter(point -> point.name().matches(System.getProperty("crash.points", ".*")))
+                        .filter(failureMode::appliesTo)
+                        .map(point -> Arguments.of(failureMode, point, mode)));
     }
 
     @BeforeAll

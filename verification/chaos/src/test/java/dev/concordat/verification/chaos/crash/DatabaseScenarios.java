@@ -158,10 +158,11 @@ final class DatabaseScenarios {
             finish("commit", transaction);
             crashFixture.client().abort(work, scenarioSteps.node(0));
         });
-        await().atMost(ScenarioSteps.LIMIT).until(() -> scenarioSteps
-                .view(transaction)
-                .toString()
-                .contains("this branch is committed at the participant"));
+        await().atMost(ScenarioSteps.LIMIT)
+                .until(() -> scenarioSteps
+                        .view(transaction)
+                        .toString()
+                        .contains("this branch is committed at the participant"));
         Violation.unless(
                 scenarioSteps.status(transaction).equals("aborting"),
                 "S7: aborted, and yet committed: " + scenarioSteps.view(transaction));

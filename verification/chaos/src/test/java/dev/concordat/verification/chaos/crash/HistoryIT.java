@@ -77,8 +77,9 @@ class HistoryIT {
             violations.addAll(BankCheck.of(
                     before, transfers.transfers(), crashFixture.ledgers().balances()));
             violations.addAll(STUB.branches().contradictions());
-            history.all().forEach((transaction, seen) -> HistoryCheck.of(seen)
-                    .forEach(violation -> violations.add(transaction + ": " + violation)));
+            history.all()
+                    .forEach((transaction, seen) ->
+                            HistoryCheck.of(seen).forEach(violation -> violations.add(transaction + ": " + violation)));
             HistoryFiles.writeApi(directory, history);
 
             assertThat(violations).isEmpty();

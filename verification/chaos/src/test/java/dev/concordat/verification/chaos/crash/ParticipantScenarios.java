@@ -34,19 +34,20 @@ final class ParticipantScenarios {
     /** P7: the abort overtakes a call of a conversation. The branch that the call may open must not stay until its timeout. */
     void callAfterTheAbort() {
         DirectTransaction transaction = crashFixture.client().begin(ON_REQUEST);
-        abortDuring(transaction, CrashPoint.P1_CALL_RECEIVED, () -> crashFixture
-                .client()
-                .work(transaction, crashFixture.nextAccount()));
+        abortDuring(
+                transaction,
+                CrashPoint.P1_CALL_RECEIVED,
+                () -> crashFixture.client().work(transaction, crashFixture.nextAccount()));
         verifyAborted(transaction);
     }
 
     /** P7, S11: the abort arrives while a held branch is about to prepare. */
     void voteAfterTheAbort() {
         DirectTransaction transaction = scenarioSteps.worked(ON_REQUEST);
-        RetryingInitiator.Outcome ended =
-                abortDuring(transaction, CrashPoint.P2_WORKED_AND_NOT_PREPARED, () -> crashFixture
-                        .client()
-                        .commit(transaction, scenarioSteps.node(0)));
+        RetryingInitiator.Outcome ended = abortDuring(
+                transaction,
+                CrashPoint.P2_WORKED_AND_NOT_PREPARED,
+                () -> crashFixture.client().commit(transaction, scenarioSteps.node(0)));
         Violation.unless(!ended.committed(), "S2: committed after its abort");
         Violation.unless(
                 crashFixture.ledgers().prepared().stream().noneMatch(name -> name.contains(transaction.id())),

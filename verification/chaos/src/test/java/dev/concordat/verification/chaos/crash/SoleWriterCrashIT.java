@@ -109,9 +109,10 @@ class SoleWriterCrashIT {
     }
 
     static Stream<Arguments> rows() {
-        return Stream.of(FailureMode.THROW, FailureMode.KILL).flatMap(mode -> Stream.of(SoleWriterPoint.values())
-                .filter(point -> point.name().matches(System.getProperty("crash.points", ".*")))
-                .map(point -> Arguments.of(mode, point)));
+        return Stream.of(FailureMode.THROW, FailureMode.KILL)
+                .flatMap(mode -> Stream.of(SoleWriterPoint.values())
+                        .filter(point -> point.name().matches(System.getProperty("crash.points", ".*")))
+                        .map(point -> Arguments.of(mode, point)));
     }
 
     @Test

@@ -60,9 +60,10 @@ class EtcdIT extends RegistryContract {
                     "--trusted-ca-file=" + workspace.file("ca.pem"));
             var context = workspace.clientContext();
             RegistryHttp http = new RegistryHttp(List.of(url), () -> context);
-            await().atMost(Workspace.LIMIT).ignoreExceptions().until(() -> !http.send(
-                            "POST", "/v3/auth/user/list", Map.of(), Map.of())
-                    .isEmpty());
+            await().atMost(Workspace.LIMIT)
+                    .ignoreExceptions()
+                    .until(() -> !http.send("POST", "/v3/auth/user/list", Map.of(), Map.of())
+                            .isEmpty());
             http.send("POST", "/v3/auth/user/add", Map.of(), Map.of("name", "root", "password", PASSWORD));
             http.send("POST", "/v3/auth/role/add", Map.of(), Map.of("name", "root"));
             http.send("POST", "/v3/auth/user/grant", Map.of(), Map.of("user", "root", "role", "root"));

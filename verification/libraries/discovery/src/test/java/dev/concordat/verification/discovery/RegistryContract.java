@@ -128,9 +128,11 @@ abstract class RegistryContract {
     }
 
     private static void awaitListed(ApplicationContext service, List<URI> urls) {
-        await().atMost(Workspace.LIMIT).ignoreExceptions().untilAsserted(() -> assertThat(instances(service))
-                .extracting(ServiceInstance::getUri)
-                .containsExactlyInAnyOrderElementsOf(urls));
+        await().atMost(Workspace.LIMIT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(instances(service))
+                        .extracting(ServiceInstance::getUri)
+                        .containsExactlyInAnyOrderElementsOf(urls));
     }
 
     private static List<ServiceInstance> instances(ApplicationContext service) {

@@ -42,9 +42,11 @@ class IndependentLibrariesIT extends ShopFixture {
         var buckets = advisoryLock
                 ? Bucket4jPostgreSQL.advisoryLockBasedBuilder(dataSource).build()
                 : Bucket4jPostgreSQL.selectForUpdateBasedBuilder(dataSource).build();
-        Bucket bucket = buckets.getProxy(advisoryLock ? 1L : 2L, () -> BucketConfiguration.builder()
-                .addLimit(limit -> limit.capacity(10).refillIntervally(1, Duration.ofDays(1)))
-                .build());
+        Bucket bucket = buckets.getProxy(
+                advisoryLock ? 1L : 2L,
+                () -> BucketConfiguration.builder()
+                        .addLimit(limit -> limit.capacity(10).refillIntervally(1, Duration.ofDays(1)))
+                        .build());
 
         abort(() -> {
             bucket.tryConsume(1);

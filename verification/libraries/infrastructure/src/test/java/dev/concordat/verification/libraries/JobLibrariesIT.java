@@ -43,10 +43,14 @@ class JobLibrariesIT extends ShopFixture {
         quartz.afterPropertiesSet();
         try {
             String jobs = "select job_name from qrtz_job_details";
-            assertParticipates(jobs, inLocalTransaction(id -> quartz.getScheduler()
-                    .scheduleJob(
-                            JobBuilder.newJob(Job.class).withIdentity(id).build(),
-                            TriggerBuilder.newTrigger().build())));
+            assertParticipates(
+                    jobs,
+                    inLocalTransaction(id -> quartz.getScheduler()
+                            .scheduleJob(
+                                    JobBuilder.newJob(Job.class)
+                                            .withIdentity(id)
+                                            .build(),
+                                    TriggerBuilder.newTrigger().build())));
 
             quartz.start();
 

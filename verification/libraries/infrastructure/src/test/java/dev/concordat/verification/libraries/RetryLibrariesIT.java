@@ -32,14 +32,18 @@ class RetryLibrariesIT extends ShopFixture {
     static Stream<Named<Consumer<Runnable>>> retryLibraries() {
         return Stream.of(
                 named("Spring Framework", work -> new RetryTemplate().invoke(work)),
-                named("Spring Retry", work -> org.springframework.retry.support.RetryTemplate.defaultInstance()
-                        .execute(context -> {
-                            work.run();
-                            return true;
-                        })),
+                named(
+                        "Spring Retry",
+                        work -> org.springframework.retry.support.RetryTemplate.defaultInstance()
+                                .execute(context -> {
+                                    work.run();
+                                    return true;
+                                })),
                 named("Resilience4j", work -> Retry.ofDefaults("notes").executeRunnable(work)),
-                named("Failsafe", work -> Failsafe.with(dev.failsafe.RetryPolicy.ofDefaults())
-                        .run(work::run)));
+                named(
+                        "Failsafe",
+                        work -> Failsafe.with(dev.failsafe.RetryPolicy.ofDefaults())
+                                .run(work::run)));
     }
 
     @ParameterizedTest
@@ -96,8 +100,9 @@ class RetryLibrariesIT extends ShopFixture {
                     assertThatThrownBy(failing::run).hasMessage("first attempt");
                     fallback.run();
                 })))
-                .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, abort -> assertThat(abort.reason())
-                        .isEqualTo("rolled-back"));
+                .isInstanceOfSatisfying(
+                        GlobalTransactionAbortedException.class,
+                        abort -> assertThat(abort.reason()).isEqualTo("rolled-back"));
         assertThat(column(NOTES)).doesNotContain(aborted, committed);
     }
 

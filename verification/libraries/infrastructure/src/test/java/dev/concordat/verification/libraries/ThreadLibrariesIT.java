@@ -36,10 +36,12 @@ class ThreadLibrariesIT extends ShopFixture {
                 var propagating = ThreadPoolBulkhead.of("propagating", config)) {
             assertRejected(id ->
                     plain.submit(() -> notes.add(id)).toCompletableFuture().get());
-            assertParticipates(NOTES, id -> propagating
-                    .submit(() -> notes.add(id))
-                    .toCompletableFuture()
-                    .get());
+            assertParticipates(
+                    NOTES,
+                    id -> propagating
+                            .submit(() -> notes.add(id))
+                            .toCompletableFuture()
+                            .get());
         }
     }
 

@@ -104,8 +104,9 @@ class UnsupportedPartsIT {
     private static Object queryShards(ApplicationContext context) {
         JdbcTemplate shards = new JdbcTemplate(context.getBean("shards", DataSource.class));
         return context.getBean(GlobalTransactionTemplate.class)
-                .execute(GlobalTransactionOptions.DEFAULTS, transaction -> shards.queryForList("select 1")
-                        .size());
+                .execute(
+                        GlobalTransactionOptions.DEFAULTS,
+                        transaction -> shards.queryForList("select 1").size());
     }
 
     @EnableAutoConfiguration

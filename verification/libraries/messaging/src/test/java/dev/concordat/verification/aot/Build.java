@@ -90,9 +90,10 @@ record Build(Class<?> application, Path directory) {
         String all = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         return Stream.concat(
                         Stream.of(directory.resolve("classes"), directory.resolve("resources")),
-                        Stream.of(all.split(File.pathSeparator)).map(Path::of).filter(entry -> !LEFT_OUT.matcher(
-                                        String.valueOf(entry.getFileName()))
-                                .find()))
+                        Stream.of(all.split(File.pathSeparator))
+                                .map(Path::of)
+                                .filter(entry -> !LEFT_OUT.matcher(String.valueOf(entry.getFileName()))
+                                        .find()))
                 .map(entry -> entry.toAbsolutePath().toString())
                 .collect(Collectors.joining(File.pathSeparator));
     }

@@ -242,9 +242,11 @@ class BlindRetriesIT {
                 Map.<String, Object>of("bootstrap.servers", Kafka.BROKER.getBrokersAsString()),
                 new StringSerializer(),
                 new StringSerializer())) {
-            assertThat(Kafka.records(topic)).isNotEmpty().allSatisfy(record -> producer.send(
-                            new ProducerRecord<>(topic, 0, record.key(), record.value(), record.headers()))
-                    .get());
+            assertThat(Kafka.records(topic))
+                    .isNotEmpty()
+                    .allSatisfy(record -> producer.send(
+                                    new ProducerRecord<>(topic, 0, record.key(), record.value(), record.headers()))
+                            .get());
         }
     }
 

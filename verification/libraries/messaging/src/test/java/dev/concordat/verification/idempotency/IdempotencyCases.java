@@ -214,9 +214,11 @@ abstract class IdempotencyCases {
     }
 
     private void assertBooked(Integer... expected) {
-        await().pollDelay(Duration.ZERO).atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
-                        jdbc.queryForList("select run from payments where request = ?", Integer.class, key))
-                .containsExactlyInAnyOrder(expected));
+        await().pollDelay(Duration.ZERO)
+                .atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(
+                                jdbc.queryForList("select run from payments where request = ?", Integer.class, key))
+                        .containsExactlyInAnyOrder(expected));
     }
 
     private Receipt pay() {
@@ -224,9 +226,11 @@ abstract class IdempotencyCases {
     }
 
     private <T> T onAnotherThread(Supplier<T> call) {
-        return CompletableFuture.supplyAsync(call, task -> Thread.ofPlatform()
-                        .inheritInheritableThreadLocals(false)
-                        .start(GlobalTransactionContext.outside(task)))
+        return CompletableFuture.supplyAsync(
+                        call,
+                        task -> Thread.ofPlatform()
+                                .inheritInheritableThreadLocals(false)
+                                .start(GlobalTransactionContext.outside(task)))
                 .join();
     }
 

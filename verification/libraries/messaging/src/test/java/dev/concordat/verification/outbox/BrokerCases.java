@@ -85,10 +85,11 @@ abstract class BrokerCases {
     }
 
     void awaitRows(int rows) {
-        eventually().until(() -> jdbc.sql("select gid from pg_prepared_xacts where database = current_database()")
-                .query()
-                .listOfRows()
-                .isEmpty());
+        eventually()
+                .until(() -> jdbc.sql("select gid from pg_prepared_xacts where database = current_database()")
+                        .query()
+                        .listOfRows()
+                        .isEmpty());
         eventually()
                 .until(
                         () -> jdbc.sql("select count(*) from concordat_outbox")
@@ -99,10 +100,11 @@ abstract class BrokerCases {
 
     /** Waits until a message has failed so often that its retries have had every chance to disturb others. */
     void awaitRetries() {
-        eventually().until(() -> !jdbc.sql("select id from concordat_outbox where attempts > 2 limit 1")
-                .query()
-                .listOfRows()
-                .isEmpty());
+        eventually()
+                .until(() -> !jdbc.sql("select id from concordat_outbox where attempts > 2 limit 1")
+                        .query()
+                        .listOfRows()
+                        .isEmpty());
     }
 
     List<@Nullable String> errors() {

@@ -104,12 +104,11 @@ class KafkaDifferentialIT extends BrokerCases {
 
     private String sendRecord(KafkaTemplate<String, Object> kafka, Random random) {
         byte[] body = bytes(random);
-        Object value =
-                switch (random.nextInt(8)) {
-                    case 0 -> null;
-                    case 1 -> primitive(random);
-                    default -> body;
-                };
+        Object value = switch (random.nextInt(8)) {
+            case 0 -> null;
+            case 1 -> primitive(random);
+            default -> body;
+        };
         ProducerRecord<String, Object> record = new ProducerRecord<>(
                 random.nextInt(10) == 0 ? "not a topic" : name,
                 random.nextInt(4) == 0 ? random.nextInt(PARTITIONS) : null,

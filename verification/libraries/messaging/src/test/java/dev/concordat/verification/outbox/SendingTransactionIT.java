@@ -224,9 +224,12 @@ class SendingTransactionIT {
         TransactionTemplate independent = local(inner);
         independent.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
 
-        abortAfter(work::global, () -> local(outer).executeWithoutResult(branch -> local(inner)
-                .executeWithoutResult(suspended ->
-                        independent.executeWithoutResult(status -> rabbit.convertAndSend("independent")))));
+        abortAfter(
+                work::global,
+                () -> local(outer)
+                        .executeWithoutResult(branch -> local(inner)
+                                .executeWithoutResult(suspended -> independent.executeWithoutResult(
+                                        status -> rabbit.convertAndSend("independent")))));
 
         assertThat(published()).containsExactly("independent");
     }

@@ -95,9 +95,10 @@ class StubbedBrokersIT {
         assertThat(concordat.publishedMessages())
                 .extracting(PublishedMessage::toString)
                 .containsExactlyInAnyOrder("topic key to Kafka", "exchange route to RabbitMQ", "queue null to JMS");
-        assertThat(concordat.publishedMessages()).allSatisfy(message -> assertThat(message.headers())
-                .containsEntry("traceparent", Shop.TRACE)
-                .containsEntry(OutboxHeaders.MESSAGE_ID, message.id()));
+        assertThat(concordat.publishedMessages())
+                .allSatisfy(message -> assertThat(message.headers())
+                        .containsEntry("traceparent", Shop.TRACE)
+                        .containsEntry(OutboxHeaders.MESSAGE_ID, message.id()));
     }
 
     @Test
@@ -113,8 +114,9 @@ class StubbedBrokersIT {
         concordat.abortNextCommit();
         assertThatThrownBy(() -> send.accept("aborted")).isInstanceOf(GlobalTransactionAbortedException.class);
 
-        assertThat(concordat.publishedMessages()).hasSize(120).allMatch(message -> message.toString()
-                .endsWith("committed"));
+        assertThat(concordat.publishedMessages())
+                .hasSize(120)
+                .allMatch(message -> message.toString().endsWith("committed"));
     }
 
     @Test

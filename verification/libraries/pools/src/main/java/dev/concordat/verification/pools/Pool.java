@@ -116,8 +116,8 @@ public enum Pool {
     }
 
     private static DataSource agroal(Database database, int size, boolean autoCommit) throws SQLException {
-        return AgroalDataSource.from(
-                new AgroalDataSourceConfigurationSupplier().connectionPoolConfiguration(pool -> pool.maxSize(size)
+        return AgroalDataSource.from(new AgroalDataSourceConfigurationSupplier()
+                .connectionPoolConfiguration(pool -> pool.maxSize(size)
                         .connectionFactoryConfiguration(factory -> factory.jdbcUrl(database.url())
                                 .principal(new NamePrincipal(database.user()))
                                 .credential(new SimplePassword(database.password()))

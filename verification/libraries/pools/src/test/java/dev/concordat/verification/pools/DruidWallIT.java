@@ -50,9 +50,9 @@ class DruidWallIT {
                 assertExplainsALockWait(service, deposit);
                 assertThat(pool.unwrap(WallFilter.class).getViolationCount()).isZero();
 
-                for (Supplier<?> query :
-                        List.<Supplier<?>>of(() -> service.jdbc().queryForList(INJECTED), () -> service.jdbc()
-                                .queryForList(INJECTED, new Object[0]))) {
+                for (Supplier<?> query : List.<Supplier<?>>of(
+                        () -> service.jdbc().queryForList(INJECTED),
+                        () -> service.jdbc().queryForList(INJECTED, new Object[0]))) {
                     assertRejected(query);
                     assertRejected(() -> service.inBranch(DEFAULTS, query));
                     assertRejected(() -> service.inBranch(DEFAULTS.withPrepare(Prepare.ON_REQUEST), query));

@@ -136,8 +136,10 @@ class DsConnectionFailuresIT {
         String note = "optional " + fault;
         OptionalWork optional = context.getBean(OptionalWork.class);
 
-        order(note, fault, () -> assertThatThrownBy(() -> optional.run(takeStock(note)))
-                .isNotNull());
+        order(
+                note,
+                fault,
+                () -> assertThatThrownBy(() -> optional.run(takeStock(note))).isNotNull());
 
         assertThat(RoutedDatabases.count(orders, note)).isOne();
         assertThat(RoutedDatabases.count(stock, note)).isZero();

@@ -103,8 +103,10 @@ record RunningService(InMemoryCoordinator coordinator, ConfigurableApplicationCo
     /** Runs the work in a local transaction within a global one. */
     <T> T inBranch(GlobalTransactionOptions options, Supplier<T> work) {
         return context.getBean(GlobalTransactionTemplate.class)
-                .execute(options, transaction -> context.getBean(TransactionTemplate.class)
-                        .execute(status -> work.get()));
+                .execute(
+                        options,
+                        transaction ->
+                                context.getBean(TransactionTemplate.class).execute(status -> work.get()));
     }
 
     <T> T inConsistentRead(Supplier<T> work) {
@@ -117,8 +119,9 @@ record RunningService(InMemoryCoordinator coordinator, ConfigurableApplicationCo
     }
 
     int deposit(Prepare prepare) {
-        return inBranch(GlobalTransactionOptions.DEFAULTS.withPrepare(prepare), () -> jdbc().update(
-                        "update account set balance = balance + 1 where id = 1"));
+        return inBranch(
+                GlobalTransactionOptions.DEFAULTS.withPrepare(prepare),
+                () -> jdbc().update("update account set balance = balance + 1 where id = 1"));
     }
 
     Integer balance() {

@@ -51,8 +51,10 @@ enum Scenario {
             }
             case READ_ONLY ->
                 shop.commit(DEFAULTS, () -> {
-                    shop.local(ISOLATION_SERIALIZABLE, true, () -> assertThat(shop.read(note))
-                            .isZero());
+                    shop.local(
+                            ISOLATION_SERIALIZABLE,
+                            true,
+                            () -> assertThat(shop.read(note)).isZero());
                     assertThat(shop.read(note)).isZero();
                 });
             case FAILED_STATEMENT ->

@@ -217,8 +217,9 @@ class RocketMqIT {
                 .startsWith("first", "first")
                 .endsWith("second");
         template.syncSendOrderly("shipments", "direct", "key");
-        Broker.eventually().untilAsserted(() -> assertThat(column("body from shipments"))
-                .containsExactlyInAnyOrder("first", "second", "direct"));
+        Broker.eventually()
+                .untilAsserted(() -> assertThat(column("body from shipments"))
+                        .containsExactlyInAnyOrder("first", "second", "direct"));
         assertThat(output).doesNotContain("consume message failed");
     }
 
@@ -309,9 +310,10 @@ class RocketMqIT {
     }
 
     private void awaitError(String error) {
-        Broker.eventually().untilAsserted(() -> assertThat(
-                        column("last_error from concordat_outbox").toString())
-                .contains(error));
+        Broker.eventually()
+                .untilAsserted(() -> assertThat(
+                                column("last_error from concordat_outbox").toString())
+                        .contains(error));
     }
 
     private List<@Nullable String> column(String query) {

@@ -233,9 +233,10 @@ class ApprovalKillsIT {
     }
 
     private static void awaitStatus(String saga, String... statuses) {
-        eventually().untilAsserted(() -> assertThat(find(saga).path("status").asString(""))
-                .as(saga)
-                .isIn(List.of(statuses)));
+        eventually()
+                .untilAsserted(() -> assertThat(find(saga).path("status").asString(""))
+                        .as(saga)
+                        .isIn(List.of(statuses)));
     }
 
     private static long heldCents() throws SQLException {

@@ -63,12 +63,13 @@ class CommitCostIT {
     /** The alert rules in coordinator/deploy/monitoring use these metrics. */
     @Test
     void bankExportsPreparedTransactionMetrics(Sample sample) {
-        await().atMost(Sample.LIMIT).untilAsserted(() -> assertThat(sample.http()
-                        .get(sample.stack().bankA().url().resolve("/actuator/prometheus"))
-                        .text())
-                .containsPattern("concordat_prepared_slots_max\\S* \\d")
-                .containsPattern("concordat_prepared_slots_used\\S* \\d")
-                .containsPattern("concordat_prepared_oldest_age_seconds\\S* \\d"));
+        await().atMost(Sample.LIMIT)
+                .untilAsserted(() -> assertThat(sample.http()
+                                .get(sample.stack().bankA().url().resolve("/actuator/prometheus"))
+                                .text())
+                        .containsPattern("concordat_prepared_slots_max\\S* \\d")
+                        .containsPattern("concordat_prepared_slots_used\\S* \\d")
+                        .containsPattern("concordat_prepared_oldest_age_seconds\\S* \\d"));
     }
 
     @Test

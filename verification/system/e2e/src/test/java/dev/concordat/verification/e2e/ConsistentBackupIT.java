@@ -164,10 +164,11 @@ class ConsistentBackupIT {
         }
         // SIGTERM takes the same path as Ctrl-C, which a background process ignores.
         command.destroy();
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(
-                        http.get(stack.coordinators().getFirst().url().resolve("/actuator/prometheus"))
-                                .text())
-                .containsPattern("(?m)^concordat_cuts_open\\S* 0"));
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(
+                                http.get(stack.coordinators().getFirst().url().resolve("/actuator/prometheus"))
+                                        .text())
+                        .containsPattern("(?m)^concordat_cuts_open\\S* 0"));
     }
 
     private void recoverToRestorePoint(Stack stack) throws Exception {

@@ -74,8 +74,9 @@ class DailyLimitIT {
         return await().pollDelay(Duration.ZERO)
                 .pollInSameThread()
                 .atMost(Sample.LIMIT.multipliedBy(2))
-                .until(() -> sample.http().post(transfers, body), response -> !response.slug()
-                        .equals("transaction-aborted"));
+                .until(
+                        () -> sample.http().post(transfers, body),
+                        response -> !response.slug().equals("transaction-aborted"));
     }
 
     private static long debited(Sample sample, int customer) {

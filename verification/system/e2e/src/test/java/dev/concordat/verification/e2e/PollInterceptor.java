@@ -61,8 +61,9 @@ final class PollInterceptor implements FaultProxy.Interceptor {
                 Json.wire().write(new PollResponse(order)));
         CompletableFuture<List<BranchResult>> results = new CompletableFuture<>();
         resultsByOrder.put(order.id(), results);
-        await().atMost(Sample.LIMIT).pollDelay(Duration.ZERO).until(() -> openPolls.stream()
-                .anyMatch(poll -> poll.reply().complete(reply)));
+        await().atMost(Sample.LIMIT)
+                .pollDelay(Duration.ZERO)
+                .until(() -> openPolls.stream().anyMatch(poll -> poll.reply().complete(reply)));
         return results.orTimeout(Sample.LIMIT.toSeconds(), TimeUnit.SECONDS)
                 .join()
                 .getFirst()

@@ -122,8 +122,9 @@ class RestoreIT {
 
         assertThat(prepared).isNotEmpty();
         assertThat(lost.code()).as(lost.out() + lost.err()).isEqualTo(4);
-        assertThat(prepared).allSatisfy(gid -> assertThat(lost.out())
-                .contains(" PREPARED '" + gid.substring(gid.indexOf(' ') + 1) + "';"));
+        assertThat(prepared)
+                .allSatisfy(gid ->
+                        assertThat(lost.out()).contains(" PREPARED '" + gid.substring(gid.indexOf(' ') + 1) + "';"));
     }
 
     /** Extracts the transaction id from a gid that is prefixed with the database name. */

@@ -153,8 +153,9 @@ final class Sample implements AutoCloseable {
     }
 
     CompletableFuture<JsonClient.Response> transferAsync(String from, String to, String amount, String key) {
-        return CompletableFuture.supplyAsync(() -> transfer(from, to, amount, key), task -> Thread.ofVirtual()
-                .start(task));
+        return CompletableFuture.supplyAsync(
+                () -> transfer(from, to, amount, key),
+                task -> Thread.ofVirtual().start(task));
     }
 
     /** Retries with the same idempotency key until the response is final. */
@@ -212,9 +213,10 @@ final class Sample implements AutoCloseable {
     void assertOutcome(String transaction, String status) {
         for (int i = 0; i < coordinators.size(); i++) {
             URI view = coordinator(i, "/v1/transactions/" + transaction);
-            await().atMost(LIMIT).untilAsserted(() -> assertThat(
-                            http.get(view).json().path("status").asString(""))
-                    .isEqualTo(status));
+            await().atMost(LIMIT)
+                    .untilAsserted(() -> assertThat(
+                                    http.get(view).json().path("status").asString(""))
+                            .isEqualTo(status));
         }
     }
 

@@ -26,9 +26,13 @@ final class PurchaseWorkload implements Workload {
     @Override
     public Map<String, Scheduler.Task> operations() {
         Scheduler.Task commit = () -> assertThat(purchase(false)).isEmpty();
-        return Map.of("purchase", commit, "concurrent purchase", commit, "cancelled purchase", () -> assertThat(
-                        purchase(true))
-                .isEqualTo(Aborts.CANCELLED));
+        return Map.of(
+                "purchase",
+                commit,
+                "concurrent purchase",
+                commit,
+                "cancelled purchase",
+                () -> assertThat(purchase(true)).isEqualTo(Aborts.CANCELLED));
     }
 
     private String purchase(boolean cancel) throws IOException, InterruptedException {

@@ -56,12 +56,11 @@ final class Responses {
         effects.forEach((id, names) -> {
             Collections.sort(names);
             Outcome outcome = outcomes.getOrDefault(id, Outcome.ABORTED);
-            boolean correct =
-                    switch (outcome) {
-                        case ACKNOWLEDGED -> names.equals(complete);
-                        case ABORTED -> names.isEmpty();
-                        case UNKNOWN -> names.equals(complete) || names.isEmpty();
-                    };
+            boolean correct = switch (outcome) {
+                case ACKNOWLEDGED -> names.equals(complete);
+                case ABORTED -> names.isEmpty();
+                case UNKNOWN -> names.equals(complete) || names.isEmpty();
+            };
             if (!correct) {
                 found.add(id + " is " + outcome + " and has " + names);
             }

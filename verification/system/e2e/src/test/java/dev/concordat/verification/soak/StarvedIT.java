@@ -66,9 +66,10 @@ class StarvedIT {
 
             runStarved(stack);
 
-            assertThat(stack.coordinators()).allSatisfy(node -> assertThat(node.exitCode())
-                    .as("exit code; see %s", node.log())
-                    .isEmpty());
+            assertThat(stack.coordinators())
+                    .allSatisfy(node -> assertThat(node.exitCode())
+                            .as("exit code; see %s", node.log())
+                            .isEmpty());
             assertThat(periodsWithElections).as("periods with elections").isGreaterThan((int) DURATION.toMinutes() / 2);
             assertThat(commits).as("commits while starved").isPositive();
             await().atMost(Duration.ofMinutes(3))

@@ -63,8 +63,9 @@ record Ledgers(Database database) {
     List<String> entries(String prefix) {
         String unfinished = "select gid from pg_prepared_xacts where database = current_database() union all select"
                 + " state from pg_stat_activity where datname = current_database() and state = 'idle in transaction'";
-        await().atMost(ServiceProcess.LIMIT).untilAsserted(() -> assertThat(SharedServers.query(database, unfinished))
-                .isEmpty());
+        await().atMost(ServiceProcess.LIMIT)
+                .untilAsserted(() ->
+                        assertThat(SharedServers.query(database, unfinished)).isEmpty());
         return SharedServers.query(database, "select name from entry where name like '" + prefix + "%'");
     }
 

@@ -90,9 +90,11 @@ class OnlineMigrationsIT {
                 .baselineOnMigrate(true)
                 .load();
         CompletableFuture<Void> firstCall = new CompletableFuture<>();
-        CompletableFuture<?> migration = firstCall.thenRunAsync(flyway::migrate, task -> Thread.ofPlatform()
-                .inheritInheritableThreadLocals(false)
-                .start(task));
+        CompletableFuture<?> migration = firstCall.thenRunAsync(
+                flyway::migrate,
+                task -> Thread.ofPlatform()
+                        .inheritInheritableThreadLocals(false)
+                        .start(task));
         CompletableFuture<?> transaction = CompletableFuture.runAsync(
                 () -> caller.getBean(GlobalTransactionTemplate.class).execute(current -> {
                     sender.post(Ledgers.url(callee) + "/entries/a");

@@ -89,8 +89,9 @@ class ServiceLifecycleIT {
     private static void assertCompleted(CounterDatabase counter, int transactions) {
         assertThat(counter.prepared()).isEmpty();
         assertThat(counter.value()).isEqualTo(transactions);
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(
-                        SharedServers.statuses(SharedServers.shared().coordinator(), counter.participant()))
-                .isEqualTo(Collections.nCopies(transactions, "committed")));
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(
+                                SharedServers.statuses(SharedServers.shared().coordinator(), counter.participant()))
+                        .isEqualTo(Collections.nCopies(transactions, "committed")));
     }
 }

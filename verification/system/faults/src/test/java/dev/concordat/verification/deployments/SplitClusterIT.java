@@ -29,10 +29,12 @@ class SplitClusterIT {
             other.start();
             other.awaitReady();
 
-            serviceWith(shared + "," + other.url()).run(context -> assertThat(context)
-                    .getFailure()
-                    .rootCause()
-                    .hasMessageContainingAll(shared.toString(), other.url().toString(), "are not one cluster"));
+            serviceWith(shared + "," + other.url())
+                    .run(context -> assertThat(context)
+                            .getFailure()
+                            .rootCause()
+                            .hasMessageContainingAll(
+                                    shared.toString(), other.url().toString(), "are not one cluster"));
         }
     }
 

@@ -466,8 +466,9 @@ class UnconnectedCallsIT {
 
     private void assertAborts(GlobalTransactionOptions options, String explanation, Runnable work) {
         assertThatThrownBy(() -> run(options, work))
-                .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, aborted -> assertThat(aborted.reason())
-                        .isEqualTo("lost-call"))
+                .isInstanceOfSatisfying(
+                        GlobalTransactionAbortedException.class,
+                        aborted -> assertThat(aborted.reason()).isEqualTo("lost-call"))
                 .hasMessageContaining(explanation);
         assertThat(stock.entries(name)).isEmpty();
     }

@@ -86,11 +86,10 @@ final class Customers implements AutoCloseable {
     /** Sends a purchase, and returns its id without waiting. Only a plain caller runs {@code betweenParts}. */
     private long begin(Caller caller, List<String> firstCalls, Runnable betweenParts) {
         Purchase purchase = new Purchase(ids.incrementAndGet(), firstCalls, shop.calleeUrls());
-        CompletableFuture<String> response =
-                switch (caller) {
-                    case INITIATOR -> sendToInitiator(purchase);
-                    case PLAIN -> CompletableFuture.supplyAsync(() -> plain.buy(purchase, betweenParts), plainThreads);
-                };
+        CompletableFuture<String> response = switch (caller) {
+            case INITIATOR -> sendToInitiator(purchase);
+            case PLAIN -> CompletableFuture.supplyAsync(() -> plain.buy(purchase, betweenParts), plainThreads);
+        };
         responses.put(purchase.id(), response.whenComplete((text, failure) -> {
             if (ShopController.COMMITTED.equals(text)) {
                 commits(caller).incrementAndGet();

@@ -92,9 +92,12 @@ final class StallLoad implements AutoCloseable {
         long twoPhase = IDS.incrementAndGet();
         String purchase = JsonMapper.shared().writeValueAsString(new Purchase(onePhase, List.of(), List.of()));
         record(control, Kind.CONTROL, () -> put("/local/" + control).body());
-        record(onePhase, Kind.ONE_PHASE, () -> http.sendJsonAsync("POST", service.resolve("/purchases"), purchase)
-                .join()
-                .body());
+        record(
+                onePhase,
+                Kind.ONE_PHASE,
+                () -> http.sendJsonAsync("POST", service.resolve("/purchases"), purchase)
+                        .join()
+                        .body());
         record(twoPhase, Kind.TWO_PHASE, () -> callAndCommit(twoPhase));
     }
 
@@ -157,9 +160,11 @@ final class StallLoad implements AutoCloseable {
         sending.cancel(false);
         List<Request> sent = List.copyOf(requests);
         sent.forEach(request -> request.response().join());
-        await("the primary shows every commit").atMost(Shop.LIMIT).until(() -> sent.stream()
-                .filter(request -> request.response().join().text().equals(ShopController.COMMITTED))
-                .allMatch(request -> visibleSince.containsKey(request.id())));
+        await("the primary shows every commit")
+                .atMost(Shop.LIMIT)
+                .until(() -> sent.stream()
+                        .filter(request -> request.response().join().text().equals(ShopController.COMMITTED))
+                        .allMatch(request -> visibleSince.containsKey(request.id())));
         return sent.stream().map(this::result).toList();
     }
 

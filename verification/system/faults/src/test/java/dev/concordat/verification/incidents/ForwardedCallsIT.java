@@ -82,10 +82,13 @@ class ForwardedCallsIT {
         withoutBundle = services.start(rows, settings);
         settings.put("concordat.participant.forwarding.ssl-bundle", "own");
         withBundle = services.start(rows, settings);
-        await().atMost(LIMIT).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> assertThat(services.send(
-                                "GET", SharedServers.shared().coordinator().resolve("/v1/participants"))
-                        .join())
-                .contains(url(withBundle), url(withoutBundle)));
+        await().atMost(LIMIT)
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(() -> assertThat(services.send(
+                                        "GET",
+                                        SharedServers.shared().coordinator().resolve("/v1/participants"))
+                                .join())
+                        .contains(url(withBundle), url(withoutBundle)));
     }
 
     @AfterEach

@@ -118,9 +118,10 @@ final class IncidentSite implements AutoCloseable {
 
     void assertAtomic() {
         String rows = " from item where id >= " + FIRST_FREE_ROW + " order by id";
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(SharedServers.query(stockRows, "select n" + rows))
-                .isEqualTo(SharedServers.query(orderRows, "select 2 * n" + rows))
-                .isEqualTo(SharedServers.query(paymentRows, "select 2 * n" + rows)));
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(SharedServers.query(stockRows, "select n" + rows))
+                        .isEqualTo(SharedServers.query(orderRows, "select 2 * n" + rows))
+                        .isEqualTo(SharedServers.query(paymentRows, "select 2 * n" + rows)));
     }
 
     @Override

@@ -130,9 +130,10 @@ class IncidentsIT {
 
         services.resume(orders, 1);
         assertThat(result.join()).isNotEqualTo(COMMITTED);
-        await().atMost(LIMIT).until(() -> services.run(orders, "later", "write 3", call(stock.url(), 3))
-                .join()
-                .equals(COMMITTED));
+        await().atMost(LIMIT)
+                .until(() -> services.run(orders, "later", "write 3", call(stock.url(), 3))
+                        .join()
+                        .equals(COMMITTED));
         assertThat(List.of(writes(orderRows, 3), writes(stockRows, 3))).containsOnly(1);
     }
 
@@ -140,9 +141,11 @@ class IncidentsIT {
     void unreachableSiblingAppearsInTheHealthDetailsOfAnInstanceThatStaysUp() {
         JavaProcess sibling = services.start(stockRows, Map.of("concordat.participant.url", ClosedPort.URL));
         try {
-            await().atMost(LIMIT).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> assertThat(
-                            services.post(stock.url(), "/health", "").join())
-                    .contains("up=true", "unreachableInstances={" + ClosedPort.URL));
+            await().atMost(LIMIT)
+                    .pollInterval(Duration.ofSeconds(1))
+                    .untilAsserted(() -> assertThat(
+                                    services.post(stock.url(), "/health", "").join())
+                            .contains("up=true", "unreachableInstances={" + ClosedPort.URL));
         } finally {
             sibling.stop();
         }

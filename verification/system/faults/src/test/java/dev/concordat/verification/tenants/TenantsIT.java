@@ -202,8 +202,9 @@ class TenantsIT {
                 .containsExactlyInAnyOrderElementsOf(statuses.entrySet().stream()
                         .filter(order -> order.getValue() == 200)
                         .map(Map.Entry::getKey)
-                        .flatMap(id -> IntStream.range(0, 3).mapToObj(call -> "%1$d %2$s %2$s %3$d"
-                                .formatted(id, CurrentTenant.ALL.get((id + call % 2) % 3), call / 2)))
+                        .flatMap(id -> IntStream.range(0, 3)
+                                .mapToObj(call -> "%1$d %2$s %2$s %3$d"
+                                        .formatted(id, CurrentTenant.ALL.get((id + call % 2) % 3), call / 2)))
                         .toList());
     }
 

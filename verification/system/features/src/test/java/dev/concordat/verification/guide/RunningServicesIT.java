@@ -185,21 +185,22 @@ class RunningServicesIT {
 
     @Test
     void onlyAReadOnlyRequiresNewReadsTheOldValue() {
-        orders.getBean(GlobalTransactionTemplate.class).execute(transaction -> orders.getBean(TransactionTemplate.class)
-                .execute(local -> {
-                    jdbc(orders).update("update purchase set status = 'PAID' where id = 1");
+        orders.getBean(GlobalTransactionTemplate.class)
+                .execute(transaction -> orders.getBean(TransactionTemplate.class)
+                        .execute(local -> {
+                            jdbc(orders).update("update purchase set status = 'PAID' where id = 1");
 
-                    assertThat(readPaid(TransactionDefinition.PROPAGATION_REQUIRES_NEW))
-                            .isEmpty();
-                    assertThat(readPaid(TransactionDefinition.PROPAGATION_NOT_SUPPORTED))
-                            .containsExactly(1L);
-                    try (EntityManager second =
-                            orders.getBean(EntityManagerFactory.class).createEntityManager()) {
-                        return assertThat(second.createNativeQuery("select status from purchase where id = 1")
-                                        .getSingleResult())
-                                .isEqualTo("PAID");
-                    }
-                }));
+                            assertThat(readPaid(TransactionDefinition.PROPAGATION_REQUIRES_NEW))
+                                    .isEmpty();
+                            assertThat(readPaid(TransactionDefinition.PROPAGATION_NOT_SUPPORTED))
+                                    .containsExactly(1L);
+                            try (EntityManager second =
+                                    orders.getBean(EntityManagerFactory.class).createEntityManager()) {
+                                return assertThat(second.createNativeQuery("select status from purchase where id = 1")
+                                                .getSingleResult())
+                                        .isEqualTo("PAID");
+                            }
+                        }));
     }
 
     private List<Long> readPaid(int propagation) {
@@ -259,8 +260,9 @@ class RunningServicesIT {
 
     private void assertAborts(String bean) {
         assertThatThrownBy(() -> invoke(orders.getBean(bean), "pay", 1L))
-                .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, aborted -> assertThat(aborted.reason())
-                        .isEqualTo("vote-refused"));
+                .isInstanceOfSatisfying(
+                        GlobalTransactionAbortedException.class,
+                        aborted -> assertThat(aborted.reason()).isEqualTo("vote-refused"));
         assertThat(prepares()).isEqualTo(1);
         assertThat(paid(orders)).isEmpty();
         assertThat(available(stock, "item")).isEqualTo(10);

@@ -124,9 +124,11 @@ class DeadlockIT {
             }
         });
 
-        assertThat(round.failures()).singleElement().satisfies(failure -> assertThat(failure)
-                .isInstanceOf(GlobalDeadlockException.class)
-                .hasMessageContainingAll(lock, "account in ledger-0"));
+        assertThat(round.failures())
+                .singleElement()
+                .satisfies(failure -> assertThat(failure)
+                        .isInstanceOf(GlobalDeadlockException.class)
+                        .hasMessageContainingAll(lock, "account in ledger-0"));
         await().until(() -> ledgers.balance(0, account) == 1);
     }
 

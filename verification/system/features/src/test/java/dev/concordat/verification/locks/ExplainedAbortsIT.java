@@ -164,13 +164,15 @@ class ExplainedAbortsIT {
     void explainsAViolatedConstraintRatherThanTheErrorsThatFollowIt(boolean furtherStatement) {
         JdbcTemplate jdbc = shop.bean(ORDERS, JdbcTemplate.class);
 
-        Abort abort = abort(CHECKOUT, () -> shop.initiator().locally(() -> {
-            assertThatThrownBy(() -> jdbc.update("insert into account values (1, 0)"))
-                    .isInstanceOf(DuplicateKeyException.class);
-            if (furtherStatement) {
-                jdbc.update("update account set balance = 0 where id = 1");
-            }
-        }));
+        Abort abort = abort(
+                CHECKOUT,
+                () -> shop.initiator().locally(() -> {
+                    assertThatThrownBy(() -> jdbc.update("insert into account values (1, 0)"))
+                            .isInstanceOf(DuplicateKeyException.class);
+                    if (furtherStatement) {
+                        jdbc.update("update account set balance = 0 where id = 1");
+                    }
+                }));
 
         assertThat(logLine(abort.transaction())).contains("a violation of the constraint account_pkey");
         assertThat(Applications.get("/v1/transactions/" + abort.transaction())).contains("account_pkey");
@@ -246,8 +248,8 @@ class ExplainedAbortsIT {
             String cause = "ledger-1 was waiting for a lock on account, held by transaction "
                     + GlobalTransactionContext.current().orElseThrow().id();
 
-            Throwable thrown = catchThrowable(
-                    () -> ledgers.inTransaction(CHECKOUT.withPropagation(Propagation.REQUIRES_NEW), () -> {
+            Throwable thrown = catchThrowable(() ->
+                    ledgers.inTransaction(CHECKOUT.withPropagation(Propagation.REQUIRES_NEW), () -> {
                         id.set(GlobalTransactionContext.current()
                                 .orElseThrow()
                                 .id()
@@ -279,10 +281,11 @@ class ExplainedAbortsIT {
         abort(CHECKOUT, () -> GlobalTransactionContext.current().orElseThrow().setRollbackOnly("a warm-up"));
 
         Abort abort = abort(CHECKOUT.withTimeout(Duration.ofSeconds(2)), () -> {
-            await().pollInSameThread().until(() -> GlobalTransactionContext.current()
-                    .orElseThrow()
-                    .timeLeft()
-                    .isZero());
+            await().pollInSameThread()
+                    .until(() -> GlobalTransactionContext.current()
+                            .orElseThrow()
+                            .timeLeft()
+                            .isZero());
             shop.post(PROMOTION, "/add/" + shop.newAccount());
         });
 
@@ -341,8 +344,13 @@ class ExplainedAbortsIT {
 
     @Test
     void calleeHasTheIdInItsLoggingContext() {
-        shop.inTransaction(CHECKOUT, () -> assertThat(loggedIdOfCallee())
-                .isEqualTo(GlobalTransactionContext.current().orElseThrow().id().value()));
+        shop.inTransaction(
+                CHECKOUT,
+                () -> assertThat(loggedIdOfCallee())
+                        .isEqualTo(GlobalTransactionContext.current()
+                                .orElseThrow()
+                                .id()
+                                .value()));
 
         assertThat(loggedIdOfCallee()).isNull();
     }

@@ -135,7 +135,9 @@ class LockedTccIT {
     }
 
     private void assertNextHolderSees(int service, int balance) {
-        ledgers.initiator().forCustomer(account, () -> assertThat(ledgers.balance(service, account))
-                .isEqualTo(balance));
+        ledgers.initiator()
+                .forCustomer(
+                        account,
+                        () -> assertThat(ledgers.balance(service, account)).isEqualTo(balance));
     }
 }

@@ -158,9 +158,12 @@ class MySqlDeadlockIT {
         Runnable call = () -> callPostgresFrom(initiator);
 
         String failure = deadlock(
-                initiator, () -> ledgers.bean(initiator, Ledger.class).add(account), call, call, () -> assertThat(
-                                catchThrowable(() ->
-                                        jdbc.queryForList("select * from account a where id = ? for update", account)))
+                initiator,
+                () -> ledgers.bean(initiator, Ledger.class).add(account),
+                call,
+                call,
+                () -> assertThat(catchThrowable(
+                                () -> jdbc.queryForList("select * from account a where id = ? for update", account)))
                         .isInstanceOf(PessimisticLockingFailureException.class));
 
         assertThat(failure).containsPattern("on account in (left|right)");

@@ -43,11 +43,12 @@ class ShedLockProviderIT extends AbstractExtensibleLockProviderIntegrationTest {
 
     @AfterEach
     void release() {
-        token(LOCK_NAME1).ifPresent(token -> coordinator
-                .delete()
-                .uri("/v1/locks/{name}?token={token}", LOCK_NAME1, token)
-                .retrieve()
-                .toBodilessEntity());
+        token(LOCK_NAME1)
+                .ifPresent(token -> coordinator
+                        .delete()
+                        .uri("/v1/locks/{name}?token={token}", LOCK_NAME1, token)
+                        .retrieve()
+                        .toBodilessEntity());
     }
 
     private Optional<Object> token(String name) {

@@ -61,9 +61,10 @@ class TimedLockDeploymentIT {
                                             b.url().toString()))) {
                 assertNamesStayDistinct(ledgers.bean(0, DistributedLocks.class));
                 assertJobsArePerService(ledgers);
-                await().atMost(MINUTE).untilAsserted(() -> assertThatThrownBy(() -> ledgers.inTransaction(
-                                GlobalTransactionOptions.DEFAULTS, () -> GlobalTransactionContext.lock("any")))
-                        .hasMessageContaining("belongs to another"));
+                await().atMost(MINUTE)
+                        .untilAsserted(() -> assertThatThrownBy(() -> ledgers.inTransaction(
+                                        GlobalTransactionOptions.DEFAULTS, () -> GlobalTransactionContext.lock("any")))
+                                .hasMessageContaining("belongs to another"));
                 assertNoUpdateIsLost(ledgers);
             }
         }

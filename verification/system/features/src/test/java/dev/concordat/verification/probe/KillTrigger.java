@@ -53,12 +53,11 @@ final class KillTrigger {
     }
 
     private boolean isDue(KillPoint killPoint, boolean ours) {
-        boolean there =
-                switch (killPlan.victim()) {
-                    case INITIATOR -> ours;
-                    case PARTICIPANT -> killPoint.isOfBranch() ? !ours : helper != null;
-                    case LEADER, DATABASE -> true;
-                };
+        boolean there = switch (killPlan.victim()) {
+            case INITIATOR -> ours;
+            case PARTICIPANT -> killPoint.isOfBranch() ? !ours : helper != null;
+            case LEADER, DATABASE -> true;
+        };
         if (killPlan.moment() != KillPoint.STEP) {
             return there && killPoint == killPlan.moment();
         }

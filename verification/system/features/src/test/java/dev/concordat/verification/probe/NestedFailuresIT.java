@@ -78,8 +78,8 @@ class NestedFailuresIT {
         List<Plan> plans = new ArrayList<>();
         plans.addAll(inBothOrders(lost(STOCK, Client.REST_CLIENT, write()), write()));
         plans.addAll(inBothOrders(failing(STOCK, lost(STOCK, Client.REST_CLIENT, write())), write()));
-        plans.addAll(
-                inBothOrders(call(STOCK, failing(SHOP, call(STOCK, write(Store.TENANT_A)))), call(STOCK, write())));
+        plans.addAll(inBothOrders(
+                call(STOCK, failing(SHOP, call(STOCK, write(Store.TENANT_A)))), call(STOCK, write())));
 
         assertThat(assertAtomic(plans).stream().filter(run -> !run.returned()).map(Probe.Run::describe))
                 .isEmpty();

@@ -61,9 +61,11 @@ class ProbeGrpcClient implements AutoCloseable {
     }
 
     private Channel channel(int port) {
-        return channels.computeIfAbsent(port, key -> ManagedChannelBuilder.forAddress("127.0.0.1", key)
-                .usePlaintext()
-                .build());
+        return channels.computeIfAbsent(
+                port,
+                key -> ManagedChannelBuilder.forAddress("127.0.0.1", key)
+                        .usePlaintext()
+                        .build());
     }
 
     private static int portOf(URI instance) {

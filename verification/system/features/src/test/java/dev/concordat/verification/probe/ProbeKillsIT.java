@@ -55,9 +55,11 @@ class ProbeKillsIT {
             KillSchedule schedule =
                     new KillSchedule(PlanOptions.chosen(), INTERVAL, seeds.getFirst(), bed::awaitAllReady);
             runAll(bed, schedule);
-            assertAll(() -> assertThat(bed.wrongBalances()).as("lost updates").isEmpty(), () -> assertThat(violations)
-                    .withFailMessage(() -> report(schedule))
-                    .isEmpty());
+            assertAll(
+                    () -> assertThat(bed.wrongBalances()).as("lost updates").isEmpty(),
+                    () -> assertThat(violations)
+                            .withFailMessage(() -> report(schedule))
+                            .isEmpty());
             await().atMost(REST).untilAsserted(() -> assertThat(bed.open()).isEmpty());
             // A run with only aborts could not detect a lost row, and one without kills would add no coverage.
             assertThat(committed).isGreaterThan(plans / 10);
@@ -153,10 +155,12 @@ class ProbeKillsIT {
                                 INTERVAL,
                                 Math.max(0, (violations.getFirst().plan().seed() - 1) / INTERVAL - 1) * INTERVAL + 1,
                                 3 * INTERVAL));
-        schedule.kills().forEach(kill -> kill.run().ifPresent(run -> text.append('\n')
-                .append(kill.plan().describe())
-                .append(", in run ")
-                .append(run)));
+        schedule.kills()
+                .forEach(kill -> kill.run()
+                        .ifPresent(run -> text.append('\n')
+                                .append(kill.plan().describe())
+                                .append(", in run ")
+                                .append(run)));
         violations.stream().limit(20).forEach(run -> text.append("\n\n").append(run.describe()));
         return text.append('\n').toString();
     }

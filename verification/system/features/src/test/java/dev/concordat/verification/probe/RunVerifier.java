@@ -61,8 +61,9 @@ record RunVerifier(TestBed bed, Supplier<Set<String>> dead, Duration settleTimeo
             Plan plan, Journal journal, List<String> open, Map<String, List<Place>> rows, boolean faultFree) {
         History history = journal.history(dead.get());
         Map<String, Decision> decisions = new HashMap<>();
-        journal.transactions().forEach(transaction -> bed.decision(transaction)
-                .ifPresent(decision -> decisions.put(transaction, decision)));
+        journal.transactions()
+                .forEach(transaction ->
+                        bed.decision(transaction).ifPresent(decision -> decisions.put(transaction, decision)));
         List<String> ours = open.stream()
                 .filter(name -> journal.transactions().stream().anyMatch(name::contains))
                 .toList();

@@ -80,8 +80,12 @@ final class TicketTables {
                 database,
                 "alter table posting add account varchar(20)",
                 "create table account (id serial primary key, tenant varchar(20), name varchar(20), balance bigint)");
-        insert(database, "account (tenant, name, balance)", TENANTS.stream().flatMap(tenant -> Loyalty.ACCOUNTS.stream()
-                .map(name -> "('%s', '%s', 0)".formatted(tenant, name))));
+        insert(
+                database,
+                "account (tenant, name, balance)",
+                TENANTS.stream()
+                        .flatMap(tenant ->
+                                Loyalty.ACCOUNTS.stream().map(name -> "('%s', '%s', 0)".formatted(tenant, name))));
     }
 
     private static void createDrafts(Database database, List<Plan> plans) {
@@ -90,8 +94,11 @@ final class TicketTables {
                 .flatMap(Step::all)
                 .map(step -> step instanceof Step.Ticketing ticketing ? ticketing.draft() : "")
                 .filter(draft -> !draft.isEmpty());
-        insert(database, "ticket (version, tenant, reference, state)", drafts.flatMap(draft -> TENANTS.stream()
-                .map(tenant -> "(0, '%s', '%s', 'draft')".formatted(tenant, draft))));
+        insert(
+                database,
+                "ticket (version, tenant, reference, state)",
+                drafts.flatMap(
+                        draft -> TENANTS.stream().map(tenant -> "(0, '%s', '%s', 'draft')".formatted(tenant, draft))));
     }
 
     private static void insert(Database database, String target, Stream<String> rows) {

@@ -132,8 +132,10 @@ class CachesIT {
                         return mapper;
                     },
                     bean -> bean.setAttribute(FactoryBean.OBJECT_TYPE_ATTRIBUTE, Wallets.class));
-            context.registerBean("mapper", Hidden.class, () -> hiddenSessions(context, Hidden.class)
-                    .getMapper(Hidden.class));
+            context.registerBean(
+                    "mapper",
+                    Hidden.class,
+                    () -> hiddenSessions(context, Hidden.class).getMapper(Hidden.class));
             registerJpa(context, "shared", new EclipseLinkJpaVendorAdapter(), SharedCacheMode.UNSPECIFIED);
             registerJpa(context, "isolated", new EclipseLinkJpaVendorAdapter(), SharedCacheMode.NONE);
             registerJpa(context, "hibernate", new HibernateJpaVendorAdapter(), SharedCacheMode.NONE);

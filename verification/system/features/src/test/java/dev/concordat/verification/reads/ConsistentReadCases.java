@@ -129,13 +129,15 @@ abstract class ConsistentReadCases {
     }
 
     private void evictCaches() {
-        Stream.of(a, b, secondB).forEach(service -> Objects.requireNonNull(
-                        service.bean(CacheManager.class).getCache("balances"))
-                .clear());
-        Stream.of(a, b, secondB).forEach(service -> service.bean(EntityManagerFactory.class)
-                .unwrap(SessionFactory.class)
-                .getCache()
-                .evictAllRegions());
+        Stream.of(a, b, secondB)
+                .forEach(service -> Objects.requireNonNull(
+                                service.bean(CacheManager.class).getCache("balances"))
+                        .clear());
+        Stream.of(a, b, secondB)
+                .forEach(service -> service.bean(EntityManagerFactory.class)
+                        .unwrap(SessionFactory.class)
+                        .getCache()
+                        .evictAllRegions());
     }
 
     /** Retries until the work has begun, because a busy machine can make a cut fail. */
@@ -344,9 +346,12 @@ abstract class ConsistentReadCases {
     void threadWithoutContextFailsTheRead() {
         for (Runnable work : List.<Runnable>of(
                 () -> a.call(b, "jdbc"), () -> a.bean(WalletController.class).read("jdbc"))) {
-            assertThatThrownBy(() -> read(a, BOTH, () -> Thread.ofPlatform()
-                            .start(() -> WalletController.swallow(work))
-                            .join(LIMIT)))
+            assertThatThrownBy(() -> read(
+                            a,
+                            BOTH,
+                            () -> Thread.ofPlatform()
+                                    .start(() -> WalletController.swallow(work))
+                                    .join(LIMIT)))
                     .hasMessageContaining("has no transaction context");
         }
     }
@@ -376,15 +381,18 @@ abstract class ConsistentReadCases {
         Database[] databases = {createDatabase(), createDatabase()};
         Stream.of(databases).forEach(database -> Schemas.migrate(database, "create table item (id int primary key)"));
         try (WalletService service = WalletService.start("two-databases", null, true, coordinators, databases)) {
-            List<Long> counts = read(service, BOTH.withSnapshot("*"), () -> Stream.of(databases)
-                    .map(database -> {
-                        execute(database, "insert into item values (1)");
-                        return JdbcClient.create(service.context().getBean(database.name(), DataSource.class))
-                                .sql("select count(*) from item")
-                                .query(Long.class)
-                                .single();
-                    })
-                    .toList());
+            List<Long> counts = read(
+                    service,
+                    BOTH.withSnapshot("*"),
+                    () -> Stream.of(databases)
+                            .map(database -> {
+                                execute(database, "insert into item values (1)");
+                                return JdbcClient.create(service.context().getBean(database.name(), DataSource.class))
+                                        .sql("select count(*) from item")
+                                        .query(Long.class)
+                                        .single();
+                            })
+                            .toList());
 
             assertThat(counts).containsExactly(0L, 0L);
             snapshotsAreReleased();
@@ -397,10 +405,11 @@ abstract class ConsistentReadCases {
                         WalletService.start("private", null, false, coordinators, createDatabase()))
                 .bean(GlobalTransactionTemplate.class);
 
-        await().atMost(LIMIT).untilAsserted(() -> assertThatThrownBy(
-                        () -> template.execute(BOTH.withSnapshot("private"), transaction -> 0))
-                .isInstanceOf(SnapshotUnavailableException.class)
-                .hasMessageContainingAll("private", "concordat.participant.snapshots"));
+        await().atMost(LIMIT)
+                .untilAsserted(
+                        () -> assertThatThrownBy(() -> template.execute(BOTH.withSnapshot("private"), transaction -> 0))
+                                .isInstanceOf(SnapshotUnavailableException.class)
+                                .hasMessageContainingAll("private", "concordat.participant.snapshots"));
     }
 
     @Test

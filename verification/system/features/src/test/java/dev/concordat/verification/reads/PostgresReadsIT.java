@@ -231,12 +231,15 @@ class PostgresReadsIT extends ConsistentReadCases {
     @ExtendWith(OutputCaptureExtension.class)
     void readThroughAClientWithoutPropagationLogsAWarning(CapturedOutput output) throws Exception {
         read(front, BOTH.withName("propagated"), () -> front.call(a, "jdbc"));
-        read(front, BOTH.withName("hand-built"), () -> UnseenClient.builder()
-                .build()
-                .get()
-                .uri("http://127.0.0.1:" + a.port() + "/jdbc")
-                .retrieve()
-                .toBodilessEntity());
+        read(
+                front,
+                BOTH.withName("hand-built"),
+                () -> UnseenClient.builder()
+                        .build()
+                        .get()
+                        .uri("http://127.0.0.1:" + a.port() + "/jdbc")
+                        .retrieve()
+                        .toBodilessEntity());
 
         assertThat(output)
                 .contains("did not use its snapshot", "name=hand-built")

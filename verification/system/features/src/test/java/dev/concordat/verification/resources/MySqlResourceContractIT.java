@@ -64,8 +64,9 @@ class MySqlResourceContractIT extends ParticipantResourceContract<ParticipantRes
     @Override
     protected void work(ParticipantResource resource, String item) {
         ConfigurableApplicationContext context = INSTANCES.get(calls % 2);
-        context.getBean(TransactionTemplate.class).executeWithoutResult(status -> context.getBean(JdbcTemplate.class)
-                .update("insert into item values (?)", item));
+        context.getBean(TransactionTemplate.class)
+                .executeWithoutResult(
+                        status -> context.getBean(JdbcTemplate.class).update("insert into item values (?)", item));
     }
 
     @Override

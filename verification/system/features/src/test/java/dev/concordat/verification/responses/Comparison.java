@@ -53,9 +53,11 @@ record Comparison(Program program, Server server, Server.Result outside, Server.
             compare(found, i, "exception", result -> result.trace().get(step).exception());
             compare(found, i, "isCommitted", result -> result.trace().get(step).committed());
             compare(found, i, "getStatus", result -> result.trace().get(step).status());
-            compare(found, i, "getCharacterEncoding", result -> result.trace()
-                    .get(step)
-                    .charset());
+            compare(
+                    found,
+                    i,
+                    "getCharacterEncoding",
+                    result -> result.trace().get(step).charset());
             compare(found, i, "getHeaders", result -> result.trace().get(step).header());
         }
         int end = program.steps().size();

@@ -73,8 +73,9 @@ class PlainCallerIT {
     private static void awaitNoOpenBranch() {
         String open = "select pid::text from pg_stat_activity where datname like 'rest\\_%' and state like 'idle in%'"
                 + " union select gid from pg_prepared_xacts where database like 'rest\\_%'";
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(SharedServers.query(SHOP_DATA, open))
-                .isEmpty());
+        await().atMost(LIMIT)
+                .untilAsserted(
+                        () -> assertThat(SharedServers.query(SHOP_DATA, open)).isEmpty());
     }
 
     @Test
@@ -194,9 +195,11 @@ class PlainCallerIT {
             blocker.setAutoCommit(false);
             statement.execute("lock table entry");
             late = caller.callAsync(stock + add, "");
-            await().atMost(LIMIT).until(() -> !SharedServers.query(
-                            STOCK_DATA, "select 1 from pg_locks where relation = 'entry'::regclass and not granted")
-                    .isEmpty());
+            await().atMost(LIMIT)
+                    .until(() -> !SharedServers.query(
+                                    STOCK_DATA,
+                                    "select 1 from pg_locks where relation = 'entry'::regclass and not granted")
+                            .isEmpty());
 
             assertThat(caller.commit(1).status()).isEqualTo(200);
         }

@@ -264,7 +264,8 @@ class AbortedSagaIT {
 
     private void assertAbortFails(TransactionId id, SagaNotSuspendedException.State state) {
         assertThatThrownBy(() -> sagas.abort(id, "too late"))
-                .isInstanceOfSatisfying(SagaNotSuspendedException.class, failure -> assertThat(failure.state())
-                        .isEqualTo(state));
+                .isInstanceOfSatisfying(
+                        SagaNotSuspendedException.class,
+                        failure -> assertThat(failure.state()).isEqualTo(state));
     }
 }

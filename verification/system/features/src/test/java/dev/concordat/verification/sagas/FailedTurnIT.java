@@ -192,9 +192,10 @@ class FailedTurnIT {
         assertThat(late).allSatisfy(turn -> assertThat(turn).succeedsWithin(LIMIT));
         for (String id : ids) {
             global.execute(resume(id), saga -> true);
-            await().atMost(LIMIT).untilAsserted(() -> assertThat(journal(tripOf.apply(id)))
-                    .containsExactlyInAnyOrder(
-                            "try a", "try b", "cancel b after 0", "try c", "confirm a", "confirm c"));
+            await().atMost(LIMIT)
+                    .untilAsserted(() -> assertThat(journal(tripOf.apply(id)))
+                            .containsExactlyInAnyOrder(
+                                    "try a", "try b", "cancel b after 0", "try c", "confirm a", "confirm c"));
         }
     }
 

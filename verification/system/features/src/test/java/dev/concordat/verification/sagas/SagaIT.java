@@ -158,8 +158,8 @@ class SagaIT {
 
     @Test
     void checkedExceptionOfAJoiningSagaMethodAbortsAlthoughItIsCaught() {
-        assertThatThrownBy(
-                        () -> global.execute(SAGA, saga -> assertThatThrownBy(() -> agency.beginAndDecline(trip, "a"))))
+        assertThatThrownBy(() ->
+                        global.execute(SAGA, saga -> assertThatThrownBy(() -> agency.beginAndDecline(trip, "a"))))
                 .isInstanceOf(GlobalTransactionAbortedException.class);
 
         assertCancelled("a");
@@ -250,8 +250,9 @@ class SagaIT {
 
     private void assertAbortsAfterFailedCall(GlobalTransactionCallback<Object, RuntimeException> work) {
         assertThatThrownBy(() -> global.execute(TOLERANT, work))
-                .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, aborted -> assertThat(aborted.reason())
-                        .isEqualTo("failed-call"));
+                .isInstanceOfSatisfying(
+                        GlobalTransactionAbortedException.class,
+                        aborted -> assertThat(aborted.reason()).isEqualTo("failed-call"));
     }
 
     private static String withPorts(String script) {
@@ -273,9 +274,10 @@ class SagaIT {
                         + " select '" + forgotten + "', branch, participant, coordinator, name, state, arguments, 1"
                         + " from concordat_tcc where transaction_id = '" + id + "'");
 
-        await().atMost(ServiceProcess.LIMIT).until(() -> SharedServers.query(
-                        DATABASE, "select state from concordat_tcc where transaction_id = '" + forgotten + "'")
-                .contains("cancelled"));
+        await().atMost(ServiceProcess.LIMIT)
+                .until(() -> SharedServers.query(
+                                DATABASE, "select state from concordat_tcc where transaction_id = '" + forgotten + "'")
+                        .contains("cancelled"));
 
         assertThat(journal()).containsExactly("try a");
         agency.resume(trip, id, "read");
@@ -329,10 +331,11 @@ class SagaIT {
     void resolvedStepIsClosedWithoutItsHandler() {
         post("branches/" + stopAtHazard() + "/resolve", Map.of("outcome", "aborted", "reason", "refunded manually"));
 
-        await().atMost(ServiceProcess.LIMIT).until(() -> SharedServers.query(
-                        DATABASE,
-                        "select 1 from concordat_tcc where state = 'tried' and transaction_id = '" + id() + "'")
-                .isEmpty());
+        await().atMost(ServiceProcess.LIMIT)
+                .until(() -> SharedServers.query(
+                                DATABASE,
+                                "select 1 from concordat_tcc where state = 'tried' and transaction_id = '" + id() + "'")
+                        .isEmpty());
         assertCancelled("c", "a");
     }
 
@@ -609,12 +612,15 @@ class SagaIT {
                             .retrieve()
                             .toBodilessEntity();
                 }))
-                .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, aborted -> assertThat(aborted.reason())
-                        .isEqualTo(wholeHeader ? "no-participant" : "saga-unsupported"));
+                .isInstanceOfSatisfying(
+                        GlobalTransactionAbortedException.class,
+                        aborted -> assertThat(aborted.reason())
+                                .isEqualTo(wholeHeader ? "no-participant" : "saga-unsupported"));
 
-        await().atMost(ServiceProcess.LIMIT).untilAsserted(() -> assertThat(journal())
-                .filteredOn(entry -> entry.startsWith("cancel"))
-                .hasSize(wholeHeader ? 1 : 2));
+        await().atMost(ServiceProcess.LIMIT)
+                .untilAsserted(() -> assertThat(journal())
+                        .filteredOn(entry -> entry.startsWith("cancel"))
+                        .hasSize(wholeHeader ? 1 : 2));
     }
 
     @Test
@@ -633,8 +639,9 @@ class SagaIT {
                         .until(() ->
                                 first.getBean(Clusters.class).choose(anyId).id().equals("b"));
                 id = first.getBean(GlobalTransactionTemplate.class)
-                        .execute(SAGA.withIdempotencyKey(trip), saga -> first.getBean(Agency.class)
-                                .begin(trip, "a b, suspend"));
+                        .execute(
+                                SAGA.withIdempotencyKey(trip),
+                                saga -> first.getBean(Agency.class).begin(trip, "a b, suspend"));
                 first.getBean(TccRuntime.class).purge(Duration.ZERO);
             }
             assertNotResumed(id, State.NOT_FOUND);
@@ -644,8 +651,9 @@ class SagaIT {
                     Applications.start(settings, TripService.class, Agency.class)) {
                 assertThatThrownBy(() -> second.getBean(Agency.class).resume(trip, id, "c write fail"))
                         .hasMessageContaining("planned");
-                await().atMost(ServiceProcess.LIMIT).untilAsserted(() -> assertThat(journal())
-                        .endsWith("cancel c after 0", "cancel b after 1", "cancel a after 2"));
+                await().atMost(ServiceProcess.LIMIT)
+                        .untilAsserted(() -> assertThat(journal())
+                                .endsWith("cancel c after 0", "cancel b after 1", "cancel a after 2"));
             }
         }
     }
@@ -711,8 +719,9 @@ class SagaIT {
 
     private void assertNotResumed(String id, State state) {
         assertThatThrownBy(() -> otherAgency.resume(trip, id, "late"))
-                .isInstanceOfSatisfying(SagaNotSuspendedException.class, refused -> assertThat(refused.state())
-                        .isEqualTo(state));
+                .isInstanceOfSatisfying(
+                        SagaNotSuspendedException.class,
+                        refused -> assertThat(refused.state()).isEqualTo(state));
     }
 
     private void assertCancelled(String... items) {

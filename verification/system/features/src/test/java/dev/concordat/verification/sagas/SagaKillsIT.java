@@ -186,16 +186,15 @@ class SagaKillsIT {
 
     /** New sagas wait for the restart, because they would otherwise fail before their first step. */
     private void killAndRestart(int round) {
-        JavaProcess victim =
-                switch (round % 4) {
-                    case 0 -> services.get(1 + random.nextInt(2));
-                    case 1 -> services.getFirst();
-                    case 3 -> secondCluster;
-                    default ->
-                        await().atMost(ServiceProcess.LIMIT)
-                                .until(this::leader, Optional::isPresent)
-                                .orElseThrow();
-                };
+        JavaProcess victim = switch (round % 4) {
+            case 0 -> services.get(1 + random.nextInt(2));
+            case 1 -> services.getFirst();
+            case 3 -> secondCluster;
+            default ->
+                await().atMost(ServiceProcess.LIMIT)
+                        .until(this::leader, Optional::isPresent)
+                        .orElseThrow();
+        };
         victim.kill();
         LOG.warn(
                 "Killed a process, name={}, openSteps={}",
@@ -215,8 +214,8 @@ class SagaKillsIT {
                 SharedServers.query(database, "select concat_ws('/', trip, saga, entry) from journal order by id")
                         .stream()
                         .map(row -> row.split("/", -1))
-                        .collect(
-                                groupingBy(row -> row[0], groupingBy(row -> row[1], mapping(row -> row[2], toList()))));
+                        .collect(groupingBy(
+                                row -> row[0], groupingBy(row -> row[1], mapping(row -> row[2], toList()))));
         Map<String, Integer> outcomes = new TreeMap<>();
         plans.forEach(plan -> verify(plan, journals.getOrDefault(plan.trip(), Map.of()), outcomes));
         LOG.warn("Verified all sagas, outcomes={}", outcomes);

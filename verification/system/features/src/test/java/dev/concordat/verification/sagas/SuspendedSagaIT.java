@@ -286,10 +286,11 @@ class SuspendedSagaIT {
             settings.put("concordat.coordinator.draining", "true");
             try (ConfigurableApplicationContext sharded = start(settings)) {
                 TransactionId anyId = TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]);
-                await().atMost(LIMIT).until(() -> sharded.getBean(Clusters.class)
-                        .choose(anyId)
-                        .id()
-                        .equals("b"));
+                await().atMost(LIMIT)
+                        .until(() -> sharded.getBean(Clusters.class)
+                                .choose(anyId)
+                                .id()
+                                .equals("b"));
                 Agency remote = sharded.getBean(Agency.class);
                 GlobalTransactionTemplate template = sharded.getBean(GlobalTransactionTemplate.class);
                 String first = remote.beginLong(trip, "a, suspend");
@@ -324,9 +325,10 @@ class SuspendedSagaIT {
         try (ConfigurableApplicationContext orchestrator = Applications.start(settings)) {
             GlobalTransactionTemplate template = orchestrator.getBean(GlobalTransactionTemplate.class);
             Clusters clusters = orchestrator.getBean(Clusters.class);
-            await().atMost(LIMIT).until(() -> clusters.choose(new TransactionIds(Clock.systemUTC()).next())
-                    .id()
-                    .equals("b"));
+            await().atMost(LIMIT)
+                    .until(() -> clusters.choose(new TransactionIds(Clock.systemUTC()).next())
+                            .id()
+                            .equals("b"));
             for (int round = 0; round < 8; round++) {
                 String id = template.execute(SAGA, saga -> agency.begin(trip, "suspend"));
                 template.execute(resume(id).withLocks(trip), saga -> true);

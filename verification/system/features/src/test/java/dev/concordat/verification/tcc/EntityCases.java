@@ -103,8 +103,10 @@ abstract class EntityCases {
                 Named.of("try", () -> tickets.issue(new TenantTicket())),
                 Named.of("external try", () -> tickets.issueExternally(new TenantTicket())),
                 Named.of("REQUIRES_NEW", () -> tickets.independently(write)),
-                Named.of("failed REQUIRES_NEW", () -> assertThatThrownBy(() -> tickets.independently(EntityCases::fail))
-                        .hasMessage("planned")),
+                Named.of(
+                        "failed REQUIRES_NEW",
+                        () -> assertThatThrownBy(() -> tickets.independently(EntityCases::fail))
+                                .hasMessage("planned")),
                 Named.of("library", () -> new Library(service.getBean(TransactionTemplate.class)).run()),
                 Named.of("outside", GlobalTransactionContext.outside(write)),
                 Named.of("global REQUIRES_NEW", () -> tickets.inAnotherGlobalTransaction(write)),

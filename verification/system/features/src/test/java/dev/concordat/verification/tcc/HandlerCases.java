@@ -179,9 +179,10 @@ abstract class HandlerCases {
     }
 
     void awaitRecord(TransactionId id, String condition) {
-        eventually().untilAsserted(() -> assertThat(admin.queryForList(
-                        "select 1 from concordat_tcc where transaction_id = ? and " + condition, id.value()))
-                .isNotEmpty());
+        eventually()
+                .untilAsserted(() -> assertThat(admin.queryForList(
+                                "select 1 from concordat_tcc where transaction_id = ? and " + condition, id.value()))
+                        .isNotEmpty());
     }
 
     private List<String> effects(String item) {

@@ -117,8 +117,9 @@ class RestartedServiceIT {
                         throw new IllegalStateException("planned");
                     }))
                     .hasMessage("planned");
-            eventually().until(() -> SharedServers.query(FIRST, "select 1 from concordat_tcc where failures = 0")
-                    .isEmpty());
+            eventually()
+                    .until(() -> SharedServers.query(FIRST, "select 1 from concordat_tcc where failures = 0")
+                            .isEmpty());
         }
         String branch = SharedServers.query(
                         FIRST,
@@ -133,8 +134,9 @@ class RestartedServiceIT {
                 .toBodilessEntity();
 
         try (ConfigurableApplicationContext service = Applications.start(settings, Databases.class, NewVersion.class)) {
-            eventually().untilAsserted(() -> assertThat(SharedServers.query(FIRST, "select state from concordat_tcc"))
-                    .containsExactlyInAnyOrder("confirmed", "cancelled", "cancelled"));
+            eventually()
+                    .untilAsserted(() -> assertThat(SharedServers.query(FIRST, "select state from concordat_tcc"))
+                            .containsExactlyInAnyOrder("confirmed", "cancelled", "cancelled"));
 
             assertThat(service.getBean(NewVersion.class).handled())
                     .containsExactlyInAnyOrder("ship committed", "put back aborted");

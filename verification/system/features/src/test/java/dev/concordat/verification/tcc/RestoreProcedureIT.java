@@ -88,9 +88,10 @@ class RestoreProcedureIT {
                         .forEach(statement -> SharedServers.execute(database, statement.group()));
                 SharedServers.execute(database, "delete from fault");
 
-                await().atMost(LIMIT).untilAsserted(() -> assertThat(effects())
-                        .containsExactlyInAnyOrder(
-                                "kept write", "first void null", "second charge", "second capture receipt"));
+                await().atMost(LIMIT)
+                        .untilAsserted(() -> assertThat(effects())
+                                .containsExactlyInAnyOrder(
+                                        "kept write", "first void null", "second charge", "second capture receipt"));
                 assertThat(SharedServers.query(database, "select message_id from concordat_outbox"))
                         .isEmpty();
                 assertThat(command(restored, "lost")).contains("None of them is prepared");

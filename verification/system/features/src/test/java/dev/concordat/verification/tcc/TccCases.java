@@ -326,8 +326,9 @@ abstract class TccCases {
 
         TransactionId id = committing(() -> seats.reserveSeat(item, 3));
 
-        eventually().untilAsserted(() -> assertThat(Applications.get("/v1/transactions/" + id))
-                .contains(error));
+        eventually()
+                .untilAsserted(() ->
+                        assertThat(Applications.get("/v1/transactions/" + id)).contains(error));
         assertThat(Applications.command("status")).contains("reserve-seat", "planned fault");
         assertThat(admin.queryForList(
                         "select last_error from concordat_tcc where transaction_id = ?", String.class, id.value()))
@@ -350,9 +351,10 @@ abstract class TccCases {
     void closedRecordHasAFenceRowAndIsPurgedAfterIt() {
         TransactionId id = committing(() -> seats.debit(item, List.of(new Seats.Reservation("R", Instant.EPOCH))));
         String of = " where transaction_id = '" + id + "'";
-        eventually().untilAsserted(() -> assertThat(
-                        admin.queryForList("select kind from concordat_fence" + of, String.class))
-                .containsExactly("work"));
+        eventually()
+                .untilAsserted(
+                        () -> assertThat(admin.queryForList("select kind from concordat_fence" + of, String.class))
+                                .containsExactly("work"));
         TccRuntime runtime = service.getBean(TccRuntime.class);
 
         runtime.purge(Duration.ZERO);
@@ -413,13 +415,15 @@ abstract class TccCases {
         admin.update("insert into fault values (?)", item);
         GlobalTransactionOptions brief = GlobalTransactionOptions.DEFAULTS.withTimeout(Duration.ofSeconds(1));
 
-        assertThatThrownBy(() -> global.execute(brief, transaction -> service.getBean(TransactionTemplate.class)
-                        .execute(status -> {
-                            service.getBean(JdbcTemplate.class)
-                                    .update("update fault set text = text where text = ?", item);
-                            seats.touch(item);
-                            return true;
-                        })))
+        assertThatThrownBy(() -> global.execute(
+                        brief,
+                        transaction -> service.getBean(TransactionTemplate.class)
+                                .execute(status -> {
+                                    service.getBean(JdbcTemplate.class)
+                                            .update("update fault set text = text where text = ?", item);
+                                    seats.touch(item);
+                                    return true;
+                                })))
                 .isInstanceOfAny(DataAccessException.class, TransactionException.class, BranchRefusedException.class);
         // The deadline ends both the try's wait and the transaction that it waits for. Either can come first.
         if (!effects().isEmpty()) {

@@ -99,8 +99,9 @@ class TccOnlyIT {
                         () -> http.post().uri("/reserve/failing").retrieve().toBodilessEntity())
                 .isInstanceOf(HttpServerErrorException.class));
 
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(effects("failing"))
-                .containsExactly("cancel 0 R0 1970-01-01T00:00:00Z", "try 0"));
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() ->
+                        assertThat(effects("failing")).containsExactly("cancel 0 R0 1970-01-01T00:00:00Z", "try 0"));
     }
 
     @Test

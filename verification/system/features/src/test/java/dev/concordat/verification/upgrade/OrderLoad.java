@@ -62,9 +62,10 @@ final class OrderLoad implements AutoCloseable {
     }
 
     private static Stream<Route> routes(List<JavaProcess> initiators, List<JavaProcess> callees) {
-        return initiators.stream().flatMap(initiator -> Stream.of(callees, callees.reversed())
-                .distinct()
-                .map(order -> new Route(initiator, order.getFirst(), order.getLast())));
+        return initiators.stream()
+                .flatMap(initiator -> Stream.of(callees, callees.reversed())
+                        .distinct()
+                        .map(order -> new Route(initiator, order.getFirst(), order.getLast())));
     }
 
     /** Waits until each route has committed and aborted further orders. */

@@ -113,9 +113,10 @@ class ReleasedVersionsIT {
     private void audit(List<Order> orders) throws JMSException {
         System.out.println(
                 "Orders: " + orders.stream().collect(Collectors.groupingBy(Order::outcome, Collectors.counting())));
-        await().atMost(ServiceProcess.LIMIT).untilAsserted(() -> assertThat(List.of(shop, stock))
-                .flatMap(database -> SharedServers.query(database, UNFINISHED))
-                .isEmpty());
+        await().atMost(ServiceProcess.LIMIT)
+                .untilAsserted(() -> assertThat(List.of(shop, stock))
+                        .flatMap(database -> SharedServers.query(database, UNFINISHED))
+                        .isEmpty());
         List<String> shopEntries = SharedServers.query(shop, "select name from entry");
         List<String> stockEntries = SharedServers.query(stock, "select name from entry");
 

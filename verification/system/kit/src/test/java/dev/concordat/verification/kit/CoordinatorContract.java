@@ -480,8 +480,10 @@ abstract class CoordinatorContract {
                                 new GroupedCommit(aborted, branches, null, null)),
                         null));
 
-        assertThat(reply.body().path("answers").valueStream().map(response -> response.path("status")
-                        .asInt(0)))
+        assertThat(reply.body()
+                        .path("answers")
+                        .valueStream()
+                        .map(response -> response.path("status").asInt(0)))
                 .containsExactly(200, 409);
     }
 
@@ -699,8 +701,9 @@ abstract class CoordinatorContract {
                 .until(() -> poll(Duration.ofSeconds(5), null, null).path("order"), found -> found.hasNonNull("id"));
         assertThat(order.path("action").asString("")).isEqualTo(action);
         assertThat(order.path("coordinator").asString("")).isEqualTo(RealCoordinator.CLUSTER);
-        assertThat(order.path("branches").valueStream().map(call -> call.path("branch")
-                        .asString("")))
+        assertThat(order.path("branches")
+                        .valueStream()
+                        .map(call -> call.path("branch").asString("")))
                 .containsExactly(branch);
         poll(
                 null,

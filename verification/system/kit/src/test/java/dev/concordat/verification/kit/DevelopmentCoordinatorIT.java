@@ -127,8 +127,11 @@ class DevelopmentCoordinatorIT {
                         HttpClientErrorException.class,
                         e -> assertThat(e.getStatusCode().value()).isEqualTo(422));
 
-        shop(stock).place("rest", () -> assertThatThrownBy(() -> post(stock, orders, "/aborted/undone"))
-                .isInstanceOf(HttpServerErrorException.ServiceUnavailable.class));
+        shop(stock)
+                .place(
+                        "rest",
+                        () -> assertThatThrownBy(() -> post(stock, orders, "/aborted/undone"))
+                                .isInstanceOf(HttpServerErrorException.ServiceUnavailable.class));
         assertThat(shop(stock).has("rest")).isTrue();
         assertThat(shop(orders).has("undone")).isFalse();
     }

@@ -138,11 +138,13 @@ class FailingTestsIT {
                     .expect(request -> {})
                     .andRespond(MockRestResponseCreators.withSuccess());
 
-            assertThatThrownBy(() -> orders.place("book", () -> builder.build()
-                            .post()
-                            .uri("http://localhost/stock")
-                            .retrieve()
-                            .toBodilessEntity()))
+            assertThatThrownBy(() -> orders.place(
+                            "book",
+                            () -> builder.build()
+                                    .post()
+                                    .uri("http://localhost/stock")
+                                    .retrieve()
+                                    .toBodilessEntity()))
                     .hasMessageContaining("without the header");
         }
     }

@@ -230,8 +230,9 @@ class KitIT extends Shop.OnPostgres {
         orders.locked("book", () -> {});
 
         assertThat(orders.has("book")).isTrue();
-        assertThat(concordat.transactions()).hasSize(2).noneMatch(view -> view.status()
-                .equals("active"));
+        assertThat(concordat.transactions())
+                .hasSize(2)
+                .noneMatch(view -> view.status().equals("active"));
     }
 
     @Test
@@ -240,8 +241,9 @@ class KitIT extends Shop.OnPostgres {
 
         transaction.mvc().perform(post("/orders/book")).andExpect(status().isOk());
         transaction.mvc().perform(post("/orders/sold-out")).andExpect(status().isConflict());
-        assertThat(transaction.branches()).singleElement().satisfies(held -> assertThat(held.vote())
-                .isNull());
+        assertThat(transaction.branches())
+                .singleElement()
+                .satisfies(held -> assertThat(held.vote()).isNull());
         assertThat(orders.has("book")).isFalse();
 
         transaction.commit();
@@ -298,8 +300,9 @@ class KitIT extends Shop.OnPostgres {
         postWithHeader(signatures.sign(TransactionHeader.NAME, unlistedCall(transaction)));
 
         assertThatThrownBy(transaction::commit)
-                .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, e -> assertThat(e.reason())
-                        .isEqualTo("lost-call"));
+                .isInstanceOfSatisfying(
+                        GlobalTransactionAbortedException.class,
+                        e -> assertThat(e.reason()).isEqualTo("lost-call"));
         assertThat(orders.has("book")).isFalse();
     }
 
@@ -343,17 +346,20 @@ class KitIT extends Shop.OnPostgres {
     @ParameterizedTest
     @CsvSource({"prepared, committed", "refused, aborted"})
     void stubMayVote(String vote, String status) {
-        MockRestServiceServer.bindTo(builder).build().expect(requestTo(STOCK)).andRespond(request -> withSuccess()
-                .header(
-                        BranchesHeader.NAME,
-                        "\"%s\";participant=\"stock\";vote=%s"
-                                .formatted(
-                                        TransactionHeader.parse(String.valueOf(Objects.requireNonNull(request)
-                                                        .getHeaders()
-                                                        .getFirst(TransactionHeader.NAME)))
-                                                .branch(),
-                                        vote))
-                .createResponse(request));
+        MockRestServiceServer.bindTo(builder)
+                .build()
+                .expect(requestTo(STOCK))
+                .andRespond(request -> withSuccess()
+                        .header(
+                                BranchesHeader.NAME,
+                                "\"%s\";participant=\"stock\";vote=%s"
+                                        .formatted(
+                                                TransactionHeader.parse(String.valueOf(Objects.requireNonNull(request)
+                                                                .getHeaders()
+                                                                .getFirst(TransactionHeader.NAME)))
+                                                        .branch(),
+                                                vote))
+                        .createResponse(request));
 
         Throwable thrown = catchThrowable(() -> orders.place("book", () -> reserve(builder.build())));
 

@@ -447,9 +447,10 @@ class ListenersIT {
         });
 
         assertThat(cachedCount()).isEqualTo("1");
-        await().atMost(LIMIT).until(() -> stock.values()
-                .get(item, () -> "1")
-                .equals(stock.values().get(item, () -> "miss")));
+        await().atMost(LIMIT)
+                .until(() -> stock.values()
+                        .get(item, () -> "1")
+                        .equals(stock.values().get(item, () -> "miss")));
         assertThat(cachedCount()).isEqualTo("1");
     }
 
@@ -575,8 +576,9 @@ class ListenersIT {
         for (Consumer<Runnable> outcome : List.<Consumer<Runnable>>of(this::abort, this::commit)) {
             reset();
             outcome.accept(work);
-            await().atMost(LIMIT).untilAsserted(() -> assertThat(List.of(shop.count(item), stock.count(item)))
-                    .containsOnly("1"));
+            await().atMost(LIMIT)
+                    .untilAsserted(() -> assertThat(List.of(shop.count(item), stock.count(item)))
+                            .containsOnly("1"));
         }
 
         assertThat(output).doesNotContain("writes-outside", "requires-new");

@@ -98,8 +98,9 @@ class FailoverIT {
     /** Cancels or terminates the next session that waits for the standby. */
     private CompletableFuture<Void> interruptTheWait(String function) {
         return CompletableFuture.runAsync(
-                () -> await().atMost(LIMIT).until(() -> !admin.query("select " + function + "(pid)" + WAITING)
-                        .isEmpty()),
+                () -> await().atMost(LIMIT)
+                        .until(() -> !admin.query("select " + function + "(pid)" + WAITING)
+                                .isEmpty()),
                 task -> new Thread(task).start());
     }
 

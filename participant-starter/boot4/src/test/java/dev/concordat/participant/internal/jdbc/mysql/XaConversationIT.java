@@ -69,8 +69,10 @@ class XaConversationIT {
     @Test
     void laterCallsSeeEarlierWritesAndAFailedCallIsUndone() {
         call("1", () -> fixture.write("a"));
-        call("2", () -> assertThat(fixture.jdbc.update("update note set n = 1 where text = 'a'"))
-                .isOne());
+        call(
+                "2",
+                () -> assertThat(fixture.jdbc.update("update note set n = 1 where text = 'a'"))
+                        .isOne());
         assertThatThrownBy(() -> call("3", () -> {
                     fixture.write("undone");
                     fixture.write("a");
@@ -145,10 +147,11 @@ class XaConversationIT {
         call("1", () -> fixture.write("a"));
         CompletableFuture<Void> slow = CompletableFuture.runAsync(
                 () -> call("2", () -> fixture.jdbc.queryForList("select sleep(100) from note")));
-        await().atMost(Duration.ofSeconds(60)).until(() -> fixture.plain
-                .queryForList("show processlist")
-                .toString()
-                .contains("sleep(100)"));
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> fixture.plain
+                        .queryForList("show processlist")
+                        .toString()
+                        .contains("sleep(100)"));
 
         assertThat(fixture.send(Order.ABORT, key)).isEqualTo(AbortResult.DONE);
 

@@ -59,8 +59,10 @@ class XaCrashIT {
     }
 
     private void eventually(Order order, BranchKey key, Object result) {
-        await().atMost(LIMIT).pollDelay(Duration.ZERO).ignoreExceptions().until(() -> fixture.send(order, key)
-                .equals(result));
+        await().atMost(LIMIT)
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptions()
+                .until(() -> fixture.send(order, key).equals(result));
     }
 
     @Test
@@ -95,8 +97,9 @@ class XaCrashIT {
                 }))
                 .isInstanceOf(RuntimeException.class);
 
-        await().atMost(LIMIT).ignoreExceptions().untilAsserted(() -> assertThat(fixture.inDoubt())
-                .containsExactly(committed, aborted));
+        await().atMost(LIMIT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(fixture.inDoubt()).containsExactly(committed, aborted));
         eventually(Order.COMMIT, committed, CommitResult.DONE);
         eventually(Order.ABORT, aborted, AbortResult.DONE);
         assertThat(fixture.send(Order.COMMIT, fixture.prepare("later"))).isEqualTo(CommitResult.DONE);
@@ -180,9 +183,11 @@ class XaCrashIT {
 
     private BranchKey prepareOn(Connection physical, String text) {
         DataSource single = new EnlistingDataSource(new SingleConnectionDataSource(physical, true), fixture.enlistment);
-        return Callee.prepareEarly(newKey("1"), () -> new TransactionTemplate(new DataSourceTransactionManager(single))
-                        .executeWithoutResult(
-                                status -> new JdbcTemplate(single).update("insert into note (text) values (?)", text)))
+        return Callee.prepareEarly(
+                        newKey("1"),
+                        () -> new TransactionTemplate(new DataSourceTransactionManager(single))
+                                .executeWithoutResult(status ->
+                                        new JdbcTemplate(single).update("insert into note (text) values (?)", text)))
                 .get(0);
     }
 }

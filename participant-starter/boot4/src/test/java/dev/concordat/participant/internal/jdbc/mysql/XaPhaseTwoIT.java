@@ -160,8 +160,9 @@ class XaPhaseTwoIT {
     void branchOfAReleasedStarterKeepsItsTimeoutAndIsCommitted() throws SQLException {
         prepareUnpadded(key, Duration.ofMillis(29_987), "a");
 
-        assertThat(fixture.resource.inDoubt()).singleElement().satisfies(found -> assertThat(found.timeout())
-                .hasMillis(29_987));
+        assertThat(fixture.resource.inDoubt())
+                .singleElement()
+                .satisfies(found -> assertThat(found.timeout()).hasMillis(29_987));
         assertThat(fixture.send(Order.COMMIT, key)).isEqualTo(CommitResult.DONE);
         assertThat(fixture.notes()).containsExactly("a");
     }

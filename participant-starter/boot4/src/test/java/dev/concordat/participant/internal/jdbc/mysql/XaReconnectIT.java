@@ -54,9 +54,10 @@ class XaReconnectIT {
         fixture.write("before");
         Long id = fixture.jdbc.queryForObject("select connection_id()", Long.class);
         server.execute("kill " + id);
-        await().atMost(Duration.ofMinutes(1)).until(() -> fixture.plain
-                .queryForList("select id from information_schema.processlist where id = ?", id)
-                .isEmpty());
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> fixture.plain
+                        .queryForList("select id from information_schema.processlist where id = ?", id)
+                        .isEmpty());
     }
 
     private void assertOnlyLaterWritesCommit() {
@@ -113,14 +114,16 @@ class XaReconnectIT {
 
     @Test
     void abortedConnectionDoesNotReconnect() {
-        Callee.prepareEarly(newKey("1"), () -> assertThatCode(() -> {
-                    try (Connection connection = fixture.dataSource.getConnection()) {
-                        connection.setAutoCommit(false);
-                        JdbcFixture.execute(connection, "insert into note (text) values ('before')");
-                        connection.abort(Runnable::run);
-                    }
-                })
-                .doesNotThrowAnyException());
+        Callee.prepareEarly(
+                newKey("1"),
+                () -> assertThatCode(() -> {
+                            try (Connection connection = fixture.dataSource.getConnection()) {
+                                connection.setAutoCommit(false);
+                                JdbcFixture.execute(connection, "insert into note (text) values ('before')");
+                                connection.abort(Runnable::run);
+                            }
+                        })
+                        .doesNotThrowAnyException());
 
         assertOnlyLaterWritesCommit();
     }

@@ -109,8 +109,10 @@ final class AnnotationConflicts {
     private void checkOptions(AnnotatedElement element, String location) {
         GlobalTransactional annotation = GlobalTransactionalSource.findAnnotation(element);
         if (annotation != null) {
-            addFailureOf(location, () -> OptionRules.conflicts(options(annotation))
-                    .forEach(problem -> found.add(new Conflict(location, problem))));
+            addFailureOf(
+                    location,
+                    () -> OptionRules.conflicts(options(annotation))
+                            .forEach(problem -> found.add(new Conflict(location, problem))));
             addFailureOf(location, () -> rejectOverriddenAttributes(element));
             AnnotationUtils.getAnnotationAttributes(annotation)
                     .forEach((name, value) -> addFailureOf(location, () -> checkAttribute(name, value)));

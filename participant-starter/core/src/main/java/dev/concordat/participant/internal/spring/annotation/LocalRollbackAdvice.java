@@ -52,8 +52,9 @@ final class LocalRollbackAdvice implements MethodInterceptor {
         }
         boolean initiating = !global.callerScope().equals(Optional.of(scope));
         if (initiating) {
-            scope.extension(ScopeCallbacks.class).ifPresent(callbacks -> global.ownTransaction(scope)
-                    .ifPresent(callbacks::setInitiatingTransaction));
+            scope.extension(ScopeCallbacks.class)
+                    .ifPresent(
+                            callbacks -> global.ownTransaction(scope).ifPresent(callbacks::setInitiatingTransaction));
         }
         try {
             return call.proceed();

@@ -48,8 +48,10 @@ record BranchReport(@Nullable BranchId ownBranch, BranchList list, boolean locke
         if (locked) {
             unusedId(LOCKED_SUFFIX).ifPresent(id -> entries.add(Entry.locked(id, list.self())));
         }
-        list.held().notice(ownBranch).ifPresent(notice -> unusedId(FAILED_WORK_SUFFIX)
-                .ifPresent(id -> entries.add(new Entry(id, list.self(), Vote.READ_ONLY, null, notice))));
+        list.held()
+                .notice(ownBranch)
+                .ifPresent(notice -> unusedId(FAILED_WORK_SUFFIX)
+                        .ifPresent(id -> entries.add(new Entry(id, list.self(), Vote.READ_ONLY, null, notice))));
         return new BranchesHeader(entries);
     }
 

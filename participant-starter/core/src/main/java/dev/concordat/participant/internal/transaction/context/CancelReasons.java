@@ -22,16 +22,15 @@ public final class CancelReasons {
         if (cause == null) {
             return new CancelReason(Kind.UNKNOWN, null);
         }
-        Kind kind =
-                switch (cause.kind()) {
-                    case CancelCause.REJECTED -> Kind.REJECTED;
-                    case CancelCause.EXPIRED -> Kind.EXPIRED;
-                    case CancelCause.OPERATOR -> Kind.OPERATOR;
-                    case CancelCause.FAILED -> Kind.FAILED;
-                    case CancelCause.TURN_FAILED -> Kind.TURN_FAILED;
-                    case CancelCause.STEP_FAILED -> Kind.STEP_FAILED;
-                    default -> Kind.UNKNOWN;
-                };
+        Kind kind = switch (cause.kind()) {
+            case CancelCause.REJECTED -> Kind.REJECTED;
+            case CancelCause.EXPIRED -> Kind.EXPIRED;
+            case CancelCause.OPERATOR -> Kind.OPERATOR;
+            case CancelCause.FAILED -> Kind.FAILED;
+            case CancelCause.TURN_FAILED -> Kind.TURN_FAILED;
+            case CancelCause.STEP_FAILED -> Kind.STEP_FAILED;
+            default -> Kind.UNKNOWN;
+        };
         return new CancelReason(kind, cause.text());
     }
 

@@ -16,9 +16,10 @@ public final class LoadedEntities {
 
     /** Called on the thread that makes the call. */
     public synchronized void beforeCall(BranchId call) {
-        PersistenceContexts.withEntities().forEach(context -> callsByContext
-                .computeIfAbsent(context, unused -> new ArrayList<>())
-                .add(call));
+        PersistenceContexts.withEntities()
+                .forEach(context -> callsByContext
+                        .computeIfAbsent(context, unused -> new ArrayList<>())
+                        .add(call));
     }
 
     /** Returns the calls during which the context that this thread is flushing held entities; empty if it flushes none. */

@@ -276,11 +276,13 @@ public final class ScopeCallbacks implements ScopeExtension {
 
     private static void runInOrder(List<Entry> ordered, List<ScopeCallbacks> evicting) {
         try (BranchScope.Binding independent = ExemptWrites.begin()) {
-            ordered.stream().filter(entry -> entry.kept).forEach(entry -> entry.callback()
-                    .afterCommit());
+            ordered.stream()
+                    .filter(entry -> entry.kept)
+                    .forEach(entry -> entry.callback().afterCommit());
             evicting.forEach(ScopeCallbacks::evict);
-            ordered.stream().filter(entry -> !entry.completed).forEach(entry -> entry.callback()
-                    .afterCompletion(entry.kept));
+            ordered.stream()
+                    .filter(entry -> !entry.completed)
+                    .forEach(entry -> entry.callback().afterCompletion(entry.kept));
         }
     }
 }

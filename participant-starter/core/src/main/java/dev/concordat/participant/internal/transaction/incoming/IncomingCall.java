@@ -138,8 +138,9 @@ public final class IncomingCall {
 
     /** Returns the value of {@link AbortHeader#NAME} if the call aborts the whole transaction. */
     public Optional<String> abortHeader() {
-        return scope.branches().globalAbortCause().map(cause -> new AbortHeader(cause.reason(), cause.detail())
-                .format());
+        return scope.branches()
+                .globalAbortCause()
+                .map(cause -> new AbortHeader(cause.reason(), cause.detail()).format());
     }
 
     /** Returns the error that replaces the successful response of a read-only call that tried to write. */

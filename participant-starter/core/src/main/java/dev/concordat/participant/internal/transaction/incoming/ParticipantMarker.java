@@ -17,7 +17,8 @@ public final class ParticipantMarker {
 
     /** Returns whether these values of {@link #NAME} contain the marker. */
     public static boolean isIn(Collection<String> values) {
-        return values.stream().flatMap(value -> Stream.of(value.split(",", -1))).anyMatch(name -> name.strip()
-                .equalsIgnoreCase(VALUE));
+        return values.stream()
+                .flatMap(value -> Stream.of(value.split(",", -1)))
+                .anyMatch(name -> name.strip().equalsIgnoreCase(VALUE));
     }
 }

@@ -77,12 +77,11 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         LocalTransactionSuspender.Suspended suspended = plan.suspendsCurrent() ? suspender.suspend() : null;
         boolean succeeded = false;
         try {
-            T result =
-                    switch (plan.action()) {
-                        case BEGIN -> new Chain(rules, plan, checkThread(plan), 0, null).proceed(null, callback);
-                        case JOIN -> join(rules, callback);
-                        case RUN_WITHOUT -> plan.suspendsCurrent() ? runUnbound(callback) : callback.execute(null);
-                    };
+            T result = switch (plan.action()) {
+                case BEGIN -> new Chain(rules, plan, checkThread(plan), 0, null).proceed(null, callback);
+                case JOIN -> join(rules, callback);
+                case RUN_WITHOUT -> plan.suspendsCurrent() ? runUnbound(callback) : callback.execute(null);
+            };
             succeeded = true;
             return result;
         } finally {

@@ -84,12 +84,11 @@ public final class Initiator {
         LOG.debug("Global transaction begun, transaction={}, name={}", id, options.name());
         // The steps of a saga commit separately, so it cannot behave like one transaction.
         boolean single = !options.saga();
-        PrepareMode prepare =
-                switch (options.prepare()) {
-                    case DEFAULT -> single ? PrepareMode.ON_REQUEST : PrepareMode.ON_RETURN;
-                    case ON_RETURN -> PrepareMode.ON_RETURN;
-                    case ON_REQUEST -> PrepareMode.ON_REQUEST;
-                };
+        PrepareMode prepare = switch (options.prepare()) {
+            case DEFAULT -> single ? PrepareMode.ON_REQUEST : PrepareMode.ON_RETURN;
+            case ON_RETURN -> PrepareMode.ON_RETURN;
+            case ON_REQUEST -> PrepareMode.ON_REQUEST;
+        };
         BranchScope scope = new BranchScope(
                 id,
                 registry,
@@ -110,9 +109,11 @@ public final class Initiator {
         scope.extensions().forEach(ScopeExtension::afterWork);
         if (scope.branches().rollbackCause().isEmpty()) {
             // Prepare the branches that this process holds, so that they need no voting round.
-            scope.enlistments().prepareAll().forEach(result -> scope.branches()
-                    .local()
-                    .recordHeldVote(result.branch(), result.vote(), result.detail(), result.hasCalls()));
+            scope.enlistments()
+                    .prepareAll()
+                    .forEach(result -> scope.branches()
+                            .local()
+                            .recordHeldVote(result.branch(), result.vote(), result.detail(), result.hasCalls()));
         }
         if (finishLocally(scope)) {
             return;

@@ -13,12 +13,11 @@ final class CallDescription {
      * @param method the HTTP method, if known
      */
     static String of(CallTarget target, @Nullable String method, String service) {
-        String call =
-                switch (target.scheme()) {
-                    case CallTarget.GRPC -> "the gRPC call " + operation(target);
-                    case CallTarget.DUBBO -> "the Dubbo call " + operation(target);
-                    default -> method == null ? "a call" : "a " + method + " call";
-                };
+        String call = switch (target.scheme()) {
+            case CallTarget.GRPC -> "the gRPC call " + operation(target);
+            case CallTarget.DUBBO -> "the Dubbo call " + operation(target);
+            default -> method == null ? "a call" : "a " + method + " call";
+        };
         return call + " to " + service;
     }
 

@@ -87,9 +87,10 @@ class ClusterCheckTest {
     void detectsDifferentClusters(String first, String second, String reason) {
         nodes(first, second);
 
-        assertThat(check.start()).hasValueSatisfying(refusal -> assertThat(refusal)
-                .startsWith("http://first and http://second in concordat.coordinator.urls are not one cluster")
-                .contains(reason));
+        assertThat(check.start())
+                .hasValueSatisfying(refusal -> assertThat(refusal)
+                        .startsWith("http://first and http://second in concordat.coordinator.urls are not one cluster")
+                        .contains(reason));
     }
 
     @ParameterizedTest(name = "{2}")

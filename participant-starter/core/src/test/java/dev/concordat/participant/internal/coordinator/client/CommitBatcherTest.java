@@ -295,8 +295,9 @@ class CommitBatcherTest {
 
             assertThat(replies.get(0).join()).isEqualTo(committed());
             assertThat(replies.get(1).join())
-                    .isInstanceOfSatisfying(RequestResult.Responded.class, responded -> assertThat(responded.status())
-                            .isEqualTo(409));
+                    .isInstanceOfSatisfying(
+                            RequestResult.Responded.class,
+                            responded -> assertThat(responded.status()).isEqualTo(409));
             assertThat(replies.get(2).join()).isInstanceOf(RequestResult.NotDelivered.class);
         }
 

@@ -66,8 +66,9 @@ class ConnectionSettingsTest {
             RequestResult result = call.resultOf(catchThrowable(call::finish));
 
             assertThat(CommitReply.of(result, ResponseBodies::decision))
-                    .isInstanceOfSatisfying(CommitReply.NothingDecided.class, reply -> assertThat(reply.reason())
-                            .isEqualTo("tls-failure"));
+                    .isInstanceOfSatisfying(
+                            CommitReply.NothingDecided.class,
+                            reply -> assertThat(reply.reason()).isEqualTo("tls-failure"));
         }
     }
 

@@ -74,9 +74,11 @@ class CoordinatorTlsTest {
 
         // On a busy machine the request may time out before the certificate arrives.
         await().untilAsserted(() -> assertThat(send(WAIT_LIMIT))
-                .isInstanceOfSatisfying(RequestResult.NotDelivered.class, result -> assertThat(result.toString())
-                        .contains("no authority that is trusted here")
-                        .contains("concordat.coordinator.ssl-bundle")));
+                .isInstanceOfSatisfying(
+                        RequestResult.NotDelivered.class,
+                        result -> assertThat(result.toString())
+                                .contains("no authority that is trusted here")
+                                .contains("concordat.coordinator.ssl-bundle")));
         assertThat(coordinator.requests()).isEmpty();
     }
 }

@@ -164,12 +164,11 @@ class CoordinatorTransportTest {
         String body = UNAVAILABLE + " ".repeat(ResponseReader.MAX_BODY_BYTES - UNAVAILABLE.length() + finished);
         coordinator.respondWith(request -> new StubCoordinator.Response(status, body));
 
-        RequestResult reply =
-                switch (output) {
-                    case "Lost" -> send(SHORT);
-                    case "Responded" -> send(LONGEST);
-                    default -> refused();
-                };
+        RequestResult reply = switch (output) {
+            case "Lost" -> send(SHORT);
+            case "Responded" -> send(LONGEST);
+            default -> refused();
+        };
         assertThat(reply.getClass().getSimpleName()).isEqualTo(output);
     }
 

@@ -64,17 +64,19 @@ class DecisionObserverTest {
     void decisionIsPartOfTheCallersTrace() {
         trace();
 
-        String traceId = Objects.requireNonNull(
-                Observation.createNotStarted("business", registry).observe(() -> {
+        String traceId = Objects.requireNonNull(Observation.createNotStarted("business", registry)
+                .observe(() -> {
                     assertThat(client.commit(ID, List.of(), BUDGET, BUDGET, true, null))
                             .isEqualTo(new CommitReply.Committed(true));
                     client.abort(ID, "changed my mind", List.of(), BUDGET);
                     return Span.current().getSpanContext().getTraceId();
                 }));
 
-        assertThat(coordinator.requests()).hasSize(2).allSatisfy(request -> assertThat(
-                        TraceParent.parse(request.traceparent()).traceId())
-                .isEqualTo(traceId));
+        assertThat(coordinator.requests())
+                .hasSize(2)
+                .allSatisfy(request -> assertThat(
+                                TraceParent.parse(request.traceparent()).traceId())
+                        .isEqualTo(traceId));
     }
 
     @Test

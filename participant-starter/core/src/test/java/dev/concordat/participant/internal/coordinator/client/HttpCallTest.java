@@ -245,8 +245,10 @@ class HttpCallTest {
         HttpCall call = call(URI.create(ClosedPort.URL), "", LONG);
 
         assertThat(call.resultOf(catchThrowable(call::finish)))
-                .isInstanceOfSatisfying(RequestResult.NotDelivered.class, result -> assertThat(result.detail())
-                        .contains(ClosedPort.URL, "java -jar concordat-coordinator.jar"));
+                .isInstanceOfSatisfying(
+                        RequestResult.NotDelivered.class,
+                        result -> assertThat(result.detail())
+                                .contains(ClosedPort.URL, "java -jar concordat-coordinator.jar"));
     }
 
     /** The body exceeds the socket buffers of loopback. */

@@ -54,8 +54,10 @@ class RequestRunnerWaitTest {
 
         RequestResult reply = run(Duration.ofSeconds(20), node -> new CompletableFuture<>());
 
-        assertThat(reply).isInstanceOfSatisfying(RequestResult.Lost.class, lost -> assertThat(lost.toString())
-                .contains("interrupted"));
+        assertThat(reply)
+                .isInstanceOfSatisfying(
+                        RequestResult.Lost.class,
+                        lost -> assertThat(lost.toString()).contains("interrupted"));
         assertThat(Thread.interrupted()).isTrue();
     }
 

@@ -133,8 +133,10 @@ class RequestPlanStepsTest {
         plan.begin(BEGIN);
         for (long most : new long[] {20, 40, 80, 160, 320, 640, 1_000, 1_000}) {
             Step step = plan.onResult(0, REFUSED, BEGIN);
-            assertThat(step).isInstanceOfSatisfying(Step.Backoff.class, backoff -> assertThat(backoff.millis())
-                    .isBetween(most / 2, most));
+            assertThat(step)
+                    .isInstanceOfSatisfying(
+                            Step.Backoff.class,
+                            backoff -> assertThat(backoff.millis()).isBetween(most / 2, most));
             assertThat(plan.onBackoffElapsed(BEGIN)).isEqualTo(send(0, ATTEMPT));
         }
     }
@@ -147,8 +149,9 @@ class RequestPlanStepsTest {
         plan.onResult(1, REFUSED, BEGIN);
 
         assertThat(plan.onResult(2, REFUSED, BEGIN))
-                .isInstanceOfSatisfying(Step.Backoff.class, backoff -> assertThat(backoff.millis())
-                        .isBetween(10L, 20L));
+                .isInstanceOfSatisfying(
+                        Step.Backoff.class,
+                        backoff -> assertThat(backoff.millis()).isBetween(10L, 20L));
     }
 
     @Test
@@ -158,8 +161,9 @@ class RequestPlanStepsTest {
 
     @Test
     void jitterCoversTheWholeBackOffRange() {
-        assertThat(backoffs(REFUSED)).contains(10L, 20L).allSatisfy(backoff -> assertThat(backoff)
-                .isBetween(10L, 20L));
+        assertThat(backoffs(REFUSED))
+                .contains(10L, 20L)
+                .allSatisfy(backoff -> assertThat(backoff).isBetween(10L, 20L));
     }
 
     private List<Long> backoffs(RequestResult refusal) {
@@ -267,13 +271,15 @@ class RequestPlanStepsTest {
         plan.begin(BEGIN);
 
         assertThat(plan.onResult(0, busy(1), BEGIN))
-                .isInstanceOfSatisfying(Step.Backoff.class, backoff -> assertThat(backoff.millis())
-                        .isBetween(1_010L, 2_020L));
+                .isInstanceOfSatisfying(
+                        Step.Backoff.class,
+                        backoff -> assertThat(backoff.millis()).isBetween(1_010L, 2_020L));
         plan.onBackoffElapsed(BEGIN);
         assertThat(plan.onResult(0, REFUSED, BEGIN))
                 .as("said once, it counts once")
-                .isInstanceOfSatisfying(Step.Backoff.class, backoff -> assertThat(backoff.millis())
-                        .isBetween(20L, 40L));
+                .isInstanceOfSatisfying(
+                        Step.Backoff.class,
+                        backoff -> assertThat(backoff.millis()).isBetween(20L, 40L));
     }
 
     /** Prepared branches hold locks meanwhile. */
@@ -288,8 +294,9 @@ class RequestPlanStepsTest {
         plan.onResult(1, busy(second), BEGIN);
 
         assertThat(plan.onResult(2, busy(third), BEGIN))
-                .isInstanceOfSatisfying(Step.Backoff.class, backoff -> assertThat(backoff.millis())
-                        .isBetween(least, most));
+                .isInstanceOfSatisfying(
+                        Step.Backoff.class,
+                        backoff -> assertThat(backoff.millis()).isBetween(least, most));
     }
 
     @Test
@@ -298,8 +305,9 @@ class RequestPlanStepsTest {
         plan.begin(BEGIN);
 
         assertThat(plan.onResult(0, busy(1), BEGIN))
-                .isInstanceOfSatisfying(Step.Done.class, done -> assertThat(done.result())
-                        .isInstanceOf(RequestResult.NotDelivered.class));
+                .isInstanceOfSatisfying(
+                        Step.Done.class,
+                        done -> assertThat(done.result()).isInstanceOf(RequestResult.NotDelivered.class));
     }
 
     @Test

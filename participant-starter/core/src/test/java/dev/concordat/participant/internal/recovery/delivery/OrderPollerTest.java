@@ -109,9 +109,10 @@ class OrderPollerTest {
             assertThat(report(first, "o" + i).results()).hasSize(1);
         }
 
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(polls(first))
-                .as("two open polls and ten reports")
-                .hasSize(12));
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(polls(first))
+                        .as("two open polls and ten reports")
+                        .hasSize(12));
     }
 
     @Test

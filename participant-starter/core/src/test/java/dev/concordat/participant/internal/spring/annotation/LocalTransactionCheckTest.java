@@ -175,20 +175,25 @@ class LocalTransactionCheckTest {
     @ValueSource(
             classes = {OnlyGlobal.class, ReadOnlyClass.class, SupportsClass.class, GlobalClass.class, Inheriting.class})
     void rejectsByDefault(Class<?> bean) {
-        withJpa.withBean(bean).run(context -> assertThat(context)
-                .getFailure()
-                .hasMessageContaining(bean.getName() + ".pay")
-                .isInstanceOfSatisfying(InvalidSettingException.class, failure -> assertThat(failure.remedy())
-                        .contains("Add @Transactional", "Propagation.SUPPORTS")));
+        withJpa.withBean(bean)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContaining(bean.getName() + ".pay")
+                        .isInstanceOfSatisfying(
+                                InvalidSettingException.class,
+                                failure -> assertThat(failure.remedy())
+                                        .contains("Add @Transactional", "Propagation.SUPPORTS")));
     }
 
     @Test
     void rejectionListsEveryMethod() {
-        withJpa.withBean(OnlyGlobal.class).withBean(ReadOnlyClass.class).run(context -> assertThat(context)
-                .getFailure()
-                .hasMessageContainingAll(
-                        "OnlyGlobal.pay has no @Transactional",
-                        "ReadOnlyClass.pay inherits a @Transactional that is readOnly"));
+        withJpa.withBean(OnlyGlobal.class)
+                .withBean(ReadOnlyClass.class)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContainingAll(
+                                "OnlyGlobal.pay has no @Transactional",
+                                "ReadOnlyClass.pay inherits a @Transactional that is readOnly"));
     }
 
     @ParameterizedTest
@@ -219,15 +224,17 @@ class LocalTransactionCheckTest {
 
     @Test
     void rejectsAnExceptionThatOnlyTheLocalAnnotationTolerates() {
-        withoutJpa.withBean(Rules.class).run(context -> assertThat(context)
-                .getFailure()
-                .hasMessageContainingAll(
-                        "Rules.inherited ",
-                        "Rules.checked ",
-                        "Rules.byName ",
-                        "Rules.jakarta ",
-                        "Rules.other ",
-                        "lists java.io.IOException in noRollbackFor"));
+        withoutJpa
+                .withBean(Rules.class)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContainingAll(
+                                "Rules.inherited ",
+                                "Rules.checked ",
+                                "Rules.byName ",
+                                "Rules.jakarta ",
+                                "Rules.other ",
+                                "lists java.io.IOException in noRollbackFor"));
     }
 
     @Test

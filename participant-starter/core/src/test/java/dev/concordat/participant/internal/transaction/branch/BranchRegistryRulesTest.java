@@ -275,8 +275,9 @@ class BranchRegistryRulesTest {
             fill(registry);
 
             assertThat(registry.sealForCompletion())
-                    .isInstanceOfSatisfying(CompletionIntent.Commit.class, commit -> assertThat(commit.branches())
-                            .hasSize(Limits.MAX_BRANCHES));
+                    .isInstanceOfSatisfying(
+                            CompletionIntent.Commit.class,
+                            commit -> assertThat(commit.branches()).hasSize(Limits.MAX_BRANCHES));
         }
 
         @Test
@@ -302,10 +303,12 @@ class BranchRegistryRulesTest {
             read(registry, 70);
 
             assertThat(registry.sealForCompletion())
-                    .isInstanceOfSatisfying(CompletionIntent.Commit.class, commit -> assertThat(commit.branches())
-                            .hasSize(Limits.MAX_BRANCHES)
-                            .allMatch(branch -> "prepared".equals(branch.vote()))
-                            .isEqualTo(registry.branchesToAbort()));
+                    .isInstanceOfSatisfying(
+                            CompletionIntent.Commit.class,
+                            commit -> assertThat(commit.branches())
+                                    .hasSize(Limits.MAX_BRANCHES)
+                                    .allMatch(branch -> "prepared".equals(branch.vote()))
+                                    .isEqualTo(registry.branchesToAbort()));
         }
 
         @Test

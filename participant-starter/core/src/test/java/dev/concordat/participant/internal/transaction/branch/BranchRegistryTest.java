@@ -74,11 +74,13 @@ class BranchRegistryTest {
                                 "\"2\";participant=\"ledger\";vote=read-only, \"2.1\";participant=\"ledger\";vote=prepared"));
 
         assertThat(registry.sealForCompletion())
-                .isInstanceOfSatisfying(CompletionIntent.Commit.class, commit -> assertThat(commit.branches())
-                        .containsExactly(
-                                new BranchRequest("1", "bank", "prepared", null),
-                                new BranchRequest("2", "ledger", "read-only", null),
-                                new BranchRequest("2.1", "ledger", "prepared", null)));
+                .isInstanceOfSatisfying(
+                        CompletionIntent.Commit.class,
+                        commit -> assertThat(commit.branches())
+                                .containsExactly(
+                                        new BranchRequest("1", "bank", "prepared", null),
+                                        new BranchRequest("2", "ledger", "read-only", null),
+                                        new BranchRequest("2.1", "ledger", "prepared", null)));
     }
 
     @Test
@@ -141,8 +143,9 @@ class BranchRegistryTest {
         BranchId call = registry.calls().open();
 
         for (String foreign : new String[] {"1", "20", "3"}) {
-            assertThatIllegalArgumentException().isThrownBy(() -> registry.calls()
-                    .recordResponse(call, header("\"" + foreign + "\";participant=\"ledger\";vote=read-only")));
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> registry.calls()
+                            .recordResponse(call, header("\"" + foreign + "\";participant=\"ledger\";vote=read-only")));
         }
     }
 
@@ -181,8 +184,10 @@ class BranchRegistryTest {
             registry.setRollbackOnly(AbortCode.REQUESTED, "no");
 
             assertThat(registry.sealForCompletion())
-                    .isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> assertThat(abort.branches())
-                            .containsExactly(new BranchRequest("1", "ledger", null, null)));
+                    .isInstanceOfSatisfying(
+                            CompletionIntent.Abort.class,
+                            abort -> assertThat(abort.branches())
+                                    .containsExactly(new BranchRequest("1", "ledger", null, null)));
         }
 
         @Test
@@ -299,8 +304,9 @@ class BranchRegistryTest {
                     .recordResponse(
                             registry.calls().open(),
                             header(call.sealAndReport().format().replace("\"4\"", "\"1\"")));
-            assertThat(registry.rollbackCause()).hasValueSatisfying(cause -> assertThat(cause.detail())
-                    .contains("branch 1 of bank refused: ", "full"));
+            assertThat(registry.rollbackCause())
+                    .hasValueSatisfying(
+                            cause -> assertThat(cause.detail()).contains("branch 1 of bank refused: ", "full"));
         }
     }
 

@@ -27,14 +27,18 @@ class OnePhaseEligibilityTest {
                 Named.of("a requested lock", BranchRegistry::requireDecision),
                 Named.of("an acquired lock", BranchRegistry::markLocked),
                 Named.of("an open branch", it -> it.local().open()),
-                Named.of("a tolerated lost call", it -> it.calls()
-                        .recordLost(it.calls().open(), null, "lost")),
-                Named.of("a TCC branch", it -> it.local()
-                        .recordVote(it.local().openIn(ResourceTag.of("tcc")), Vote.PREPARED)),
-                Named.of("a failed TCC try", it -> it.local()
-                        .recordFailure(it.local().open(), new LocalWork("try", true))),
-                Named.of("a rolled-back branch", it -> it.local()
-                        .recordRollback(it.local().open(), LocalWork.UNKNOWN)),
+                Named.of(
+                        "a tolerated lost call",
+                        it -> it.calls().recordLost(it.calls().open(), null, "lost")),
+                Named.of(
+                        "a TCC branch",
+                        it -> it.local().recordVote(it.local().openIn(ResourceTag.of("tcc")), Vote.PREPARED)),
+                Named.of(
+                        "a failed TCC try",
+                        it -> it.local().recordFailure(it.local().open(), new LocalWork("try", true))),
+                Named.of(
+                        "a rolled-back branch",
+                        it -> it.local().recordRollback(it.local().open(), LocalWork.UNKNOWN)),
                 Named.of("rolled-back JPA work", it -> it.local().recordRollback(LocalWork.UNKNOWN)),
                 Named.of("rollback-only", it -> it.setGlobalRollbackOnly(new AbortCause("requested", "no"))),
                 Named.of("another held branch", it -> {

@@ -61,9 +61,10 @@ class OrderRoutingTest {
         for (Optional<BranchEvidence> first : List.of(PREPARED, COMMITTED)) {
             for (Optional<BranchEvidence> second : List.of(PREPARED, COMMITTED)) {
                 assertThat(OrderRouting.route(Order.COMMIT, List.of(first, second)))
-                        .isInstanceOfSatisfying(Route.Resolved.class, responded -> assertThat(
-                                        responded.result().result())
-                                .isEqualTo(CommitResult.HAZARD));
+                        .isInstanceOfSatisfying(
+                                Route.Resolved.class,
+                                responded ->
+                                        assertThat(responded.result().result()).isEqualTo(CommitResult.HAZARD));
                 assertThat(OrderRouting.route(Order.PREPARE, List.of(first, second)))
                         .isInstanceOf(Route.Retry.class);
             }

@@ -102,9 +102,11 @@ class PhaseTwoPlanTest {
         plan.start();
 
         assertThat(plan.onForeignOwner("tenant", "app"))
-                .isInstanceOfSatisfying(Step.Busy.class, busy -> assertThat(busy.reason())
-                        .contains("prepared, owner tenant, this service is app")
-                        .contains("GRANT tenant TO app"));
+                .isInstanceOfSatisfying(
+                        Step.Busy.class,
+                        busy -> assertThat(busy.reason())
+                                .contains("prepared, owner tenant, this service is app")
+                                .contains("GRANT tenant TO app"));
     }
 
     @Test

@@ -86,8 +86,9 @@ class DeferredCallbacksTest {
     }
 
     private void awaitReceived(String... expected) {
-        Awaitility.await().atMost(WAIT_LIMIT).untilAsserted(() -> assertThat(received)
-                .containsExactly(expected));
+        Awaitility.await()
+                .atMost(WAIT_LIMIT)
+                .untilAsserted(() -> assertThat(received).containsExactly(expected));
     }
 
     /** A typical application callback. */

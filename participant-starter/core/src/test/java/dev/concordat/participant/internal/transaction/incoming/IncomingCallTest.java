@@ -174,8 +174,9 @@ class IncomingCallTest {
         submitTask();
 
         assertThat(votes(response.finish(false, 200, null))).containsExactly("1 REFUSED");
-        assertThat(registry.rollbackCause()).hasValueSatisfying(abortCause -> assertThat(abortCause.reason())
-                .isEqualTo("unfinished-work"));
+        assertThat(registry.rollbackCause())
+                .hasValueSatisfying(
+                        abortCause -> assertThat(abortCause.reason()).isEqualTo("unfinished-work"));
     }
 
     @Test
@@ -221,8 +222,9 @@ class IncomingCallTest {
         submitTask();
 
         assertThat(response.mustNotRedirect(302, null)).isTrue();
-        assertThat(registry.rollbackCause()).hasValueSatisfying(abortCause -> assertThat(abortCause.reason())
-                .isEqualTo("unfinished-work"));
+        assertThat(registry.rollbackCause())
+                .hasValueSatisfying(
+                        abortCause -> assertThat(abortCause.reason()).isEqualTo("unfinished-work"));
     }
 
     @Test

@@ -259,9 +259,11 @@ class CoordinatedTransactionTemplateTest {
     void mandatoryAndNeverAreEnforced() {
         assertThatThrownBy(() -> template.execute(options(Propagation.MANDATORY), transaction -> "done"))
                 .isInstanceOf(IllegalTransactionStateException.class);
-        assertThatThrownBy(() -> template.execute(options(Propagation.REQUIRED), outer -> assertThatThrownBy(
-                                () -> template.execute(options(Propagation.NEVER), transaction -> "done"))
-                        .isInstanceOf(IllegalTransactionStateException.class)))
+        assertThatThrownBy(() -> template.execute(
+                        options(Propagation.REQUIRED),
+                        outer -> assertThatThrownBy(
+                                        () -> template.execute(options(Propagation.NEVER), transaction -> "done"))
+                                .isInstanceOf(IllegalTransactionStateException.class)))
                 .isInstanceOf(GlobalTransactionAbortedException.class)
                 .hasMessageContaining("the propagation is NEVER");
     }

@@ -95,8 +95,8 @@ class ExplainedAbortsTest {
                         assertThat(loggedId()).isNull();
                     })
                     .run();
-            assertThat(catchThrowable(
-                            () -> template.execute(CHECKOUT.withPropagation(Propagation.REQUIRES_NEW), inner -> {
+            assertThat(catchThrowable(() ->
+                            template.execute(CHECKOUT.withPropagation(Propagation.REQUIRES_NEW), inner -> {
                                 assertThat(loggedId())
                                         .isEqualTo(scope().transaction().value())
                                         .isNotEqualTo(id);
@@ -121,8 +121,9 @@ class ExplainedAbortsTest {
         });
         template.execute(CHECKOUT, transaction -> {
             assertThat(loggedId()).isEqualTo(own);
-            return template.execute(CHECKOUT.withPropagation(Propagation.NOT_SUPPORTED), none -> assertThat(loggedId())
-                    .isEqualTo(own));
+            return template.execute(
+                    CHECKOUT.withPropagation(Propagation.NOT_SUPPORTED),
+                    none -> assertThat(loggedId()).isEqualTo(own));
         });
 
         assertThat(loggedId()).isEqualTo(own);
@@ -133,8 +134,10 @@ class ExplainedAbortsTest {
         String copied = template.execute(CHECKOUT, transaction -> String.valueOf(loggedId()));
         MDC.put(KEY, copied);
 
-        template.execute(CHECKOUT, transaction -> assertThat(loggedId())
-                .isEqualTo(scope().transaction().value()));
+        template.execute(
+                CHECKOUT,
+                transaction ->
+                        assertThat(loggedId()).isEqualTo(scope().transaction().value()));
 
         assertThat(loggedId()).isEqualTo(copied);
     }
@@ -144,9 +147,11 @@ class ExplainedAbortsTest {
         ExecutorService pool = Executors.newSingleThreadExecutor();
         Callable<String> task = () -> String.valueOf(loggedId());
         try {
-            template.execute(CHECKOUT, transaction -> assertThat(
-                            pool.submit(GlobalTransactionContext.wrap(task)).get())
-                    .isEqualTo(scope().transaction().value()));
+            template.execute(
+                    CHECKOUT,
+                    transaction -> assertThat(pool.submit(GlobalTransactionContext.wrap(task))
+                                    .get())
+                            .isEqualTo(scope().transaction().value()));
 
             assertThat(pool.submit(task).get()).isEqualTo("null");
             assertThat(loggedId()).isNull();

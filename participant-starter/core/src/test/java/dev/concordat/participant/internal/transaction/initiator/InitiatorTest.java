@@ -184,8 +184,9 @@ class InitiatorTest {
                 : StubCoordinator.committing(request));
 
         assertThatThrownBy(() -> initiator.complete(prepared(Initiators.begin(initiator, OPTIONS)), null))
-                .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, aborted -> assertThat(aborted.reason())
-                        .isEqualTo(reason));
+                .isInstanceOfSatisfying(
+                        GlobalTransactionAbortedException.class,
+                        aborted -> assertThat(aborted.reason()).isEqualTo(reason));
     }
 
     @Test

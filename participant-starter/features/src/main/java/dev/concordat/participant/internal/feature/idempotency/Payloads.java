@@ -43,9 +43,11 @@ final class Payloads {
     private record Rule(String type, boolean inFirstFormat, Extractor extractor) {}
 
     private static final List<Rule> RULES = List.of(
-            new Rule("java.util.Optional", false, (type, value) -> ((Optional<?>) value)
-                    .map(Object.class::cast)
-                    .orElse(List.of())),
+            new Rule(
+                    "java.util.Optional",
+                    false,
+                    (type, value) ->
+                            ((Optional<?>) value).map(Object.class::cast).orElse(List.of())),
             new Rule("java.util.Optional", true, (type, value) -> ((Optional<?>) value).orElse(null)),
             new Rule(
                     AtomicReference.class.getName(),
@@ -59,8 +61,10 @@ final class Payloads {
             new Rule("com.rabbitmq.client.Delivery", false, getter("getBody")),
             new Rule("org.apache.rocketmq.common.message.MessageExt", true, getter("getBody")),
             new Rule("jakarta.jms.TextMessage", true, getter("getText")),
-            new Rule("jakarta.jms.Message", false, (type, value) -> type.getMethod("getBody", Class.class)
-                    .invoke(value, Object.class)),
+            new Rule(
+                    "jakarta.jms.Message",
+                    false,
+                    (type, value) -> type.getMethod("getBody", Class.class).invoke(value, Object.class)),
             new Rule(
                     "org.springframework.http.RequestEntity$UriTemplateRequestEntity",
                     false,

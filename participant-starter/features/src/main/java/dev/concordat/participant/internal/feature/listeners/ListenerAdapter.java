@@ -107,13 +107,12 @@ final class ListenerAdapter extends TransactionalApplicationListenerMethodAdapte
 
         @Override
         public void afterCompletion(int status) {
-            boolean due =
-                    switch (getTransactionPhase()) {
-                        case AFTER_COMMIT -> status == STATUS_COMMITTED;
-                        case AFTER_ROLLBACK -> status == STATUS_ROLLED_BACK;
-                        case AFTER_COMPLETION -> true;
-                        case BEFORE_COMMIT -> false;
-                    };
+            boolean due = switch (getTransactionPhase()) {
+                case AFTER_COMMIT -> status == STATUS_COMMITTED;
+                case AFTER_ROLLBACK -> status == STATUS_ROLLED_BACK;
+                case AFTER_COMPLETION -> true;
+                case BEFORE_COMMIT -> false;
+            };
             if (due) {
                 publisher.run(() -> deliver(event));
             }

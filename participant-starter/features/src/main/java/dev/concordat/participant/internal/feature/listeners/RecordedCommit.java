@@ -58,12 +58,11 @@ final class RecordedCommit {
     }
 
     private static AbortCause causeOf(LockClient.Reply reply) {
-        String reason =
-                switch (reply.problem()) {
-                    case "transaction-aborted" -> reply.reason();
-                    case LockClient.Reply.NO_RESPONSE, "overloaded" -> AbortCode.COORDINATOR_UNAVAILABLE.wireName();
-                    default -> AbortCode.COORDINATOR_REJECTED.wireName();
-                };
+        String reason = switch (reply.problem()) {
+            case "transaction-aborted" -> reply.reason();
+            case LockClient.Reply.NO_RESPONSE, "overloaded" -> AbortCode.COORDINATOR_UNAVAILABLE.wireName();
+            default -> AbortCode.COORDINATOR_REJECTED.wireName();
+        };
         return new AbortCause(
                 reason,
                 "it could not be recorded for the listeners of a called service: " + reply.problem() + ": "

@@ -37,10 +37,13 @@ public final class CoordinatorTimedLocks implements DistributedLocks, AutoClosea
     public CoordinatorTimedLocks(Supplier<Clusters> clusters, ParticipantName participant) {
         this.grants = new Grants(
                 () -> new LockClient(clusters.get().defaultCluster().client()), participant.value(), abandoned::add);
-        this.context = new AcquiredLock.Context(grants, new DeferredReleases(), () -> BranchScope.current()
-                .filter(scope -> !scope.isReadOnly())
-                .map(scope -> new TransactionWatch(
-                        scope, clusters.get().get(scope.cluster()).client(), participant)));
+        this.context = new AcquiredLock.Context(
+                grants,
+                new DeferredReleases(),
+                () -> BranchScope.current()
+                        .filter(scope -> !scope.isReadOnly())
+                        .map(scope -> new TransactionWatch(
+                                scope, clusters.get().get(scope.cluster()).client(), participant)));
     }
 
     @Override

@@ -83,9 +83,10 @@ public final class PlaceholderBranches implements ParticipantResource {
     }
 
     private static BranchRefusedException tooLarge(BranchKey guarded, String detail) {
-        BranchScope.current().ifPresent(scope -> scope.branches()
-                .setGlobalRollbackOnly(new AbortCause(
-                        AbortCode.TOO_LARGE, "a TCC try under a lock needs a second branch: " + detail)));
+        BranchScope.current()
+                .ifPresent(scope -> scope.branches()
+                        .setGlobalRollbackOnly(new AbortCause(
+                                AbortCode.TOO_LARGE, "a TCC try under a lock needs a second branch: " + detail)));
         return refused(guarded, AbortHeader.TOO_LARGE + ": " + detail);
     }
 

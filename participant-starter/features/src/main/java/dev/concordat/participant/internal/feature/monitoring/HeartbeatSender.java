@@ -67,9 +67,10 @@ public final class HeartbeatSender implements AutoCloseable {
 
     void sendHeartbeats() {
         running.removeIf(scope -> scope.timeLeft().isZero());
-        Stream<BranchScope> announced = running.stream().filter(scope -> ScopeHeartbeat.of(scope)
-                .filter(ScopeHeartbeat::isAnnounced)
-                .isPresent());
+        Stream<BranchScope> announced = running.stream()
+                .filter(scope -> ScopeHeartbeat.of(scope)
+                        .filter(ScopeHeartbeat::isAnnounced)
+                        .isPresent());
         forEachPage(
                 announced,
                 HeartbeatReport.MAX_RUNNING,
@@ -98,10 +99,11 @@ public final class HeartbeatSender implements AutoCloseable {
         Map<Cluster, Set<ReportedTransaction>> byCluster = new HashMap<>();
         scopes.filter(scope -> scope.age().compareTo(HeartbeatReport.MIN_AGE) >= 0
                         && !scope.timeLeft().isZero())
-                .forEach(scope -> ScopeHeartbeat.of(scope).ifPresent(heartbeat -> byCluster
-                        .computeIfAbsent(clusters.get(scope.cluster()), unused -> new LinkedHashSet<>())
-                        .add(ReportedTransaction.of(
-                                scope.transaction().value(), heartbeat.terms(), origins.apply(scope)))));
+                .forEach(scope -> ScopeHeartbeat.of(scope)
+                        .ifPresent(heartbeat -> byCluster
+                                .computeIfAbsent(clusters.get(scope.cluster()), unused -> new LinkedHashSet<>())
+                                .add(ReportedTransaction.of(
+                                        scope.transaction().value(), heartbeat.terms(), origins.apply(scope)))));
         byCluster.forEach((cluster, transactions) -> {
             List<ReportedTransaction> all = List.copyOf(transactions);
             for (int from = 0; from < all.size(); from += pageSize) {

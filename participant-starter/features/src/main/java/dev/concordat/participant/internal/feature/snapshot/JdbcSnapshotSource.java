@@ -223,12 +223,14 @@ public final class JdbcSnapshotSource implements SnapshotSource {
         if (closed) {
             throw new SQLException("the instance is shutting down");
         }
-        return pools.computeIfAbsent(entry, added -> added.connections()
-                .separate(
-                        "concordat-snapshots-" + added.source(),
-                        SnapshotOrders.MAX_OPEN,
-                        IDLE_CONNECTIONS,
-                        CONNECTION_TIMEOUT));
+        return pools.computeIfAbsent(
+                entry,
+                added -> added.connections()
+                        .separate(
+                                "concordat-snapshots-" + added.source(),
+                                SnapshotOrders.MAX_OPEN,
+                                IDLE_CONNECTIONS,
+                                CONNECTION_TIMEOUT));
     }
 
     private synchronized void closePoolsExcept(List<DatabaseEntry> retained) {

@@ -46,8 +46,10 @@ public final class SnapshotOrders implements CutOrders, AutoCloseable {
         this.self = self;
         this.clusters = clusters;
         this.source = source;
-        this.undelivered = new UndeliveredCommits(self.participant(), id -> clusters.find(id)
-                .map(cluster -> inquiries -> cluster.client().outcomes(inquiries, INQUIRY_BUDGET)));
+        this.undelivered = new UndeliveredCommits(
+                self.participant(),
+                id -> clusters.find(id)
+                        .map(cluster -> inquiries -> cluster.client().outcomes(inquiries, INQUIRY_BUDGET)));
     }
 
     /** Starts the background work, unless it is running. */

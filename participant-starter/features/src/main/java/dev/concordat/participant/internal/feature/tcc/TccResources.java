@@ -49,20 +49,21 @@ final class TccResources {
     /** Makes the branches of former qualifiers reachable, also in databases that no method uses any more. */
     void registerFormer(ParticipantComponents participant) {
         Map<String, TccResource> byName = new HashMap<>();
-        managers.byResourceName().forEach((name, manager) -> TccManagers.usableDataSource(manager)
-                .ifPresent(dataSource -> byName.put(
-                        name,
-                        all().stream()
-                                .filter(resource ->
-                                        resource.database().dataSource().equals(dataSource))
-                                .findFirst()
-                                .orElseGet(() -> {
-                                    TccResource former = resource(manager, dataSource, participant);
-                                    if (!participant.registry().contains(name)) {
-                                        participant.registry().add(new TccRouter(name, former, this));
-                                    }
-                                    return former;
-                                }))));
+        managers.byResourceName()
+                .forEach((name, manager) -> TccManagers.usableDataSource(manager)
+                        .ifPresent(dataSource -> byName.put(
+                                name,
+                                all().stream()
+                                        .filter(resource ->
+                                                resource.database().dataSource().equals(dataSource))
+                                        .findFirst()
+                                        .orElseGet(() -> {
+                                            TccResource former = resource(manager, dataSource, participant);
+                                            if (!participant.registry().contains(name)) {
+                                                participant.registry().add(new TccRouter(name, former, this));
+                                            }
+                                            return former;
+                                        }))));
         participant
                 .registry()
                 .setFallback(name -> name.startsWith(TccManagers.DEFAULT_NAME)

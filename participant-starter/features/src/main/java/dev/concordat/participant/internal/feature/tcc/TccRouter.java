@@ -54,8 +54,9 @@ record TccRouter(String name, @Nullable TccResource primary, TccResources resour
     /** Prefers the method's present transaction manager if it reaches the record, because the handler is written for it. */
     private Optional<TccResource> locate(BranchKey branch) {
         List<TccResource> candidates = Stream.concat(
-                        Stream.ofNullable(primary), resources.all().stream().filter(other -> !other.database()
-                                .isKnownUnsupported()))
+                        Stream.ofNullable(primary),
+                        resources.all().stream()
+                                .filter(other -> !other.database().isKnownUnsupported()))
                 .distinct()
                 .toList();
         if (primary != null && candidates.size() == 1) {

@@ -124,9 +124,11 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
         handlers.threadContext();
         Duration retention = participant.retention();
         if (retention != null) {
-            background.repeat("purge closed TCC records", Purge.TICK, () -> tables().forEach(
-                            table -> purges.computeIfAbsent(table, added -> newPurge(added, retention))
-                                    .runIfDue()));
+            background.repeat(
+                    "purge closed TCC records",
+                    Purge.TICK,
+                    () -> tables().forEach(table -> purges.computeIfAbsent(table, added -> newPurge(added, retention))
+                            .runIfDue()));
         }
     }
 

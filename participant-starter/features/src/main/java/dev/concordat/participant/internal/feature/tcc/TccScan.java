@@ -81,10 +81,12 @@ final class TccScan {
 
     private void findFinishedElsewhere(Predicate<BranchKey> mayBeFinished) {
         awaited.removeIf(branch -> !callbacks.hasPending(branch));
-        awaited.stream().filter(mayBeFinished).forEach(branch -> database.inStoreTransaction(
-                        status -> database.store().state(branch, false))
-                .filter(state -> state == State.CONFIRMED || state == State.CANCELLED)
-                .ifPresent(state -> onFinished(branch, state == State.CONFIRMED)));
+        awaited.stream()
+                .filter(mayBeFinished)
+                .forEach(branch -> database.inStoreTransaction(
+                                status -> database.store().state(branch, false))
+                        .filter(state -> state == State.CONFIRMED || state == State.CANCELLED)
+                        .ifPresent(state -> onFinished(branch, state == State.CONFIRMED)));
     }
 
     /** Returns the result of the last scan. */

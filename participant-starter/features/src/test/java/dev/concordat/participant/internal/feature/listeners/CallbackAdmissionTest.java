@@ -43,8 +43,9 @@ class CallbackAdmissionTest {
 
         waiting.set(10_000);
         assertThatThrownBy(() -> admission.requireRoom(scope))
-                .isInstanceOfSatisfying(BranchRefusedException.class, refused -> assertThat(refused.isOverload())
-                        .isTrue());
+                .isInstanceOfSatisfying(
+                        BranchRefusedException.class,
+                        refused -> assertThat(refused.isOverload()).isTrue());
         assertThat(scope.branches().rollbackCause()).isPresent();
     }
 }

@@ -77,8 +77,10 @@ class TurnClaimsTest {
                     cluster -> null);
 
             assertThatThrownBy(() -> claims.claim(SAGA, LIMIT, onFailure))
-                    .isInstanceOfSatisfying(SagaNotSuspendedException.class, refused -> assertThat(refused.state())
-                            .isEqualTo(SagaNotSuspendedException.State.UNAVAILABLE));
+                    .isInstanceOfSatisfying(
+                            SagaNotSuspendedException.class,
+                            refused ->
+                                    assertThat(refused.state()).isEqualTo(SagaNotSuspendedException.State.UNAVAILABLE));
         } finally {
             server.stop(0);
         }

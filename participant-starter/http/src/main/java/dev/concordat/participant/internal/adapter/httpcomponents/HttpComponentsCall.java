@@ -115,9 +115,11 @@ final class HttpComponentsCall {
     void onResponse(OutgoingCall call, HttpRequest request, HttpResponse response) {
         queue.onResponse(response.getCode());
         retries.onResponse(response.getCode());
-        call.onResponse(response.getCode(), name -> Arrays.stream(response.getHeaders(name))
-                .map(NameValuePair::getValue)
-                .toList());
+        call.onResponse(
+                response.getCode(),
+                name -> Arrays.stream(response.getHeaders(name))
+                        .map(NameValuePair::getValue)
+                        .toList());
         whole.checkRepeat(call, request.getMethod(), address(request));
     }
 

@@ -101,9 +101,10 @@ public final class OkHttpAdapter {
     }
 
     private Optional<OkHttpCall> current(Call call) {
-        return CallOrigin.current(calls, call.request().method(), () -> call.request()
-                        .url()
-                        .uri())
+        return CallOrigin.current(
+                        calls,
+                        call.request().method(),
+                        () -> call.request().url().uri())
                 .map(origin -> new OkHttpCall(calls, origin));
     }
 

@@ -75,8 +75,9 @@ public final class ReactiveRefusal implements WebFilter {
         BranchScope scope = BranchScope.readOnly(marker.timeLeft(), System::nanoTime);
         scope.setPolicy(policy, true);
         ServerHttpResponse response = exchange.getResponse();
-        response.beforeCommit(() ->
-                Mono.fromRunnable(() -> scope.branches().globalAbortCause().ifPresent(cause -> response.getHeaders()
+        response.beforeCommit(() -> Mono.fromRunnable(() -> scope.branches()
+                .globalAbortCause()
+                .ifPresent(cause -> response.getHeaders()
                         .set(AbortHeader.NAME, new AbortHeader(cause.reason(), cause.detail()).format()))));
         HttpMethod method = exchange.getRequest().getMethod();
         if (!SAFE.contains(method)) {

@@ -149,13 +149,19 @@ final class StatementRouter {
                 setUp(facts, sql, () -> unenlisted.guardAutoCommit(facts.scope(), sql, operation == Operation.EXECUTE));
             case GUARDED_TRANSACTION -> setUp(facts, sql, () -> unenlisted.guardReadOnlyCall(facts.scope(), sql));
             case EARLY_BRANCH ->
-                setUp(facts, sql, () -> transaction
-                        .beginEarly(facts.scope(), facts::location)
-                        .inspectSql(sql));
+                setUp(
+                        facts,
+                        sql,
+                        () -> transaction
+                                .beginEarly(facts.scope(), facts::location)
+                                .inspectSql(sql));
             case HELD_TRANSACTION ->
-                setUp(facts, sql, () -> transaction
-                        .beginHeld(facts.scope(), facts::location)
-                        .inspectSql(sql));
+                setUp(
+                        facts,
+                        sql,
+                        () -> transaction
+                                .beginHeld(facts.scope(), facts::location)
+                                .inspectSql(sql));
             case CURRENT_BRANCH -> setUp(facts, sql, () -> continueBranch(facts.branch(), sql));
             case HELD_STATEMENT -> join(operation, facts, sql);
             case LEAVE_BRANCH -> {

@@ -103,8 +103,8 @@ final class MySqlDatabase {
 
     /** Runs a statement, a query and a rollback in one session. */
     <T> List<T> queryAfter(String first, String sql, RowMapper<T> mapper) {
-        return Objects.requireNonNull(jdbc.execute((ConnectionCallback<List<T>>)
-                connection -> BorrowedConnection.withSetting(connection, first, "rollback", () -> {
+        return Objects.requireNonNull(jdbc.execute((ConnectionCallback<List<T>>) connection ->
+                BorrowedConnection.withSetting(connection, first, "rollback", () -> {
                     return Sql.query(connection, sql, new RowMapperResultSetExtractor<>(mapper));
                 })));
     }

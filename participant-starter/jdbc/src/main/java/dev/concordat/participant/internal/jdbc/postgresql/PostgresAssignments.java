@@ -92,13 +92,12 @@ final class PostgresAssignments {
         if (!REPEATABLE.matcher(name).matches()) {
             return local ? VariableChange.NONE : VariableChange.OPAQUE;
         }
-        String[] names =
-                switch (name) {
-                    case "schema" -> new String[] {SessionVariables.SCHEMA};
-                    case "time_zone" -> new String[] {"timezone"};
-                    case PostgresVariables.AUTHORIZATION -> new String[] {name, SessionVariables.ROLE};
-                    default -> new String[] {name};
-                };
+        String[] names = switch (name) {
+            case "schema" -> new String[] {SessionVariables.SCHEMA};
+            case "time_zone" -> new String[] {"timezone"};
+            case PostgresVariables.AUTHORIZATION -> new String[] {name, SessionVariables.ROLE};
+            default -> new String[] {name};
+        };
         return local ? VariableChange.ofTransaction(names) : VariableChange.ofSession(standalone, names);
     }
 }

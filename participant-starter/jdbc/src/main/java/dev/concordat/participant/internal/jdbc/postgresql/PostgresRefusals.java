@@ -43,31 +43,30 @@ final class PostgresRefusals {
             return Guards.refuse(key.transaction(), "branch " + key.branch() + " cannot be prepared: " + message, e);
         }
         boolean aboutFence = message.contains(FenceTable.NAME);
-        String reason =
-                switch (String.valueOf(e.getSQLState())) {
-                    case PostgresStates.FEATURE_NOT_SUPPORTED -> unsupportedFeatureReason(message);
-                    case PostgresStates.NOT_IN_PREREQUISITE_STATE ->
-                        message.contains("max_prepared_transactions")
-                                ? "it has written outside a @TccBranch method, but max_prepared_transactions is 0, so the write could not be undone and is"
-                                        + " rolled back. Move it into a @TccBranch method, or raise max_prepared_transactions and restart PostgreSQL"
-                                : null;
-                    case PostgresStates.OBJECT_IN_USE -> advisoryLockReason(message);
-                    case PostgresStates.DUPLICATE_OBJECT ->
-                        "another execution of this call has prepared the same branch on this database server";
-                    case PostgresStates.UNIQUE_VIOLATION -> aboutFence ? "" : null;
-                    case PostgresStates.INSUFFICIENT_PRIVILEGE ->
-                        aboutFence
-                                ? "the role of this service may not write to the fence table: GRANT SELECT, INSERT ON "
-                                        + FenceTable.NAME + " to it"
-                                : "this connection cannot switch to the role that finishes branches, so its"
-                                        + " prepared transaction could not be finished. Connect both as the same role,"
-                                        + " or GRANT the role of phase two to the role of this connection";
-                    case PostgresStates.UNDEFINED_TABLE -> aboutFence ? NO_FENCE : null;
-                    case SqlStates.READ_ONLY_TRANSACTION ->
-                        "the local transaction is read-only but has written"
-                                + " (which temporary tables allow); remove readOnly";
-                    default -> null;
-                };
+        String reason = switch (String.valueOf(e.getSQLState())) {
+            case PostgresStates.FEATURE_NOT_SUPPORTED -> unsupportedFeatureReason(message);
+            case PostgresStates.NOT_IN_PREREQUISITE_STATE ->
+                message.contains("max_prepared_transactions")
+                        ? "it has written outside a @TccBranch method, but max_prepared_transactions is 0, so the write could not be undone and is"
+                                + " rolled back. Move it into a @TccBranch method, or raise max_prepared_transactions and restart PostgreSQL"
+                        : null;
+            case PostgresStates.OBJECT_IN_USE -> advisoryLockReason(message);
+            case PostgresStates.DUPLICATE_OBJECT ->
+                "another execution of this call has prepared the same branch on this database server";
+            case PostgresStates.UNIQUE_VIOLATION -> aboutFence ? "" : null;
+            case PostgresStates.INSUFFICIENT_PRIVILEGE ->
+                aboutFence
+                        ? "the role of this service may not write to the fence table: GRANT SELECT, INSERT ON "
+                                + FenceTable.NAME + " to it"
+                        : "this connection cannot switch to the role that finishes branches, so its"
+                                + " prepared transaction could not be finished. Connect both as the same role,"
+                                + " or GRANT the role of phase two to the role of this connection";
+            case PostgresStates.UNDEFINED_TABLE -> aboutFence ? NO_FENCE : null;
+            case SqlStates.READ_ONLY_TRANSACTION ->
+                "the local transaction is read-only but has written"
+                        + " (which temporary tables allow); remove readOnly";
+            default -> null;
+        };
         if (reason == null) {
             return e;
         }

@@ -104,14 +104,18 @@ class ConversationLockTest {
         first.commit();
         fixture.begin(initiator).commit();
 
-        initiator.enlistments().prepareAll().forEach(vote -> initiator
-                .branches()
-                .local()
-                .recordHeldVote(vote.branch(), vote.vote(), vote.detail(), vote.hasCalls()));
+        initiator
+                .enlistments()
+                .prepareAll()
+                .forEach(vote -> initiator
+                        .branches()
+                        .local()
+                        .recordHeldVote(vote.branch(), vote.vote(), vote.detail(), vote.hasCalls()));
 
         assertThat(initiator.branches().sealForCompletion())
-                .isInstanceOfSatisfying(CompletionIntent.Commit.class, commit -> assertThat(commit.branches())
-                        .hasSize(1));
+                .isInstanceOfSatisfying(
+                        CompletionIntent.Commit.class,
+                        commit -> assertThat(commit.branches()).hasSize(1));
     }
 
     @Test

@@ -253,8 +253,9 @@ class HeldAdmissionTest {
 
     private void assertOverloaded(BranchScope scope, String detail) {
         assertThatThrownBy(() -> admission.enter(scope, false))
-                .isInstanceOfSatisfying(BranchRefusedException.class, refused -> assertThat(refused.isOverload())
-                        .isTrue())
+                .isInstanceOfSatisfying(
+                        BranchRefusedException.class,
+                        refused -> assertThat(refused.isOverload()).isTrue())
                 .hasMessageContaining(detail);
     }
 

@@ -92,10 +92,13 @@ class HeldReceiptsTest {
             calls.recordResponse(call, new BranchesHeader(List.of()));
         }
 
-        initiator.enlistments().prepareAll().forEach(vote -> initiator
-                .branches()
-                .local()
-                .recordHeldVote(vote.branch(), vote.vote(), vote.detail(), vote.hasCalls()));
+        initiator
+                .enlistments()
+                .prepareAll()
+                .forEach(vote -> initiator
+                        .branches()
+                        .local()
+                        .recordHeldVote(vote.branch(), vote.vote(), vote.detail(), vote.hasCalls()));
 
         assertThat(initiator.branches().rollbackCause().map(AbortCause::reason).orElse("none"))
                 .isEqualTo(accepted ? "none" : "lost-call");

@@ -30,8 +30,9 @@ class HeldShutdownTest {
 
         assertThatThrownBy(() -> fixture.held.vote(work.key())).hasMessageContaining("no vote");
         assertThatThrownBy(() -> fixture.begin(ConversationFixture.call("2")))
-                .isInstanceOfSatisfying(BranchRefusedException.class, refused -> assertThat(refused.isOverload())
-                        .isTrue());
+                .isInstanceOfSatisfying(
+                        BranchRefusedException.class,
+                        refused -> assertThat(refused.isOverload()).isTrue());
     }
 
     @Test
@@ -41,8 +42,9 @@ class HeldShutdownTest {
         fixture.held.drain(Duration.ZERO);
 
         assertThatThrownBy(work::commit)
-                .isInstanceOfSatisfying(BranchRefusedException.class, refused -> assertThat(refused.isOverload())
-                        .isTrue());
+                .isInstanceOfSatisfying(
+                        BranchRefusedException.class,
+                        refused -> assertThat(refused.isOverload()).isTrue());
     }
 
     @Test

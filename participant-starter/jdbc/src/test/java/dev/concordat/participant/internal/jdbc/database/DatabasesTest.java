@@ -38,11 +38,13 @@ class DatabasesTest extends TwoDatabasesFixture {
         add("orders", orders);
 
         assertThat(databases.locate(stock.getConnection()))
-                .isInstanceOfSatisfying(Location.NotFound.class, notFound -> assertThat(notFound.reason())
-                        .contains("'db2'", "does not reach"));
+                .isInstanceOfSatisfying(
+                        Location.NotFound.class,
+                        notFound -> assertThat(notFound.reason()).contains("'db2'", "does not reach"));
         assertThat(databases.locate(server(1, "other", false).getConnection()))
-                .isInstanceOfSatisfying(Location.NotFound.class, notFound -> assertThat(notFound.reason())
-                        .contains("'other'", "may not finish"));
+                .isInstanceOfSatisfying(
+                        Location.NotFound.class,
+                        notFound -> assertThat(notFound.reason()).contains("'other'", "may not finish"));
     }
 
     @Test

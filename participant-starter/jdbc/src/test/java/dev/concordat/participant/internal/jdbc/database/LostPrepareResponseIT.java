@@ -68,8 +68,9 @@ class LostPrepareResponseIT {
         assertThatThrownBy(() -> work(false)).isInstanceOf(SQLException.class).hasMessage("connection lost");
 
         assertThat(registry.sealForCompletion())
-                .isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> assertThat(abort.requestRequired())
-                        .isTrue());
+                .isInstanceOfSatisfying(
+                        CompletionIntent.Abort.class,
+                        abort -> assertThat(abort.requestRequired()).isTrue());
     }
 
     private void work(boolean prepareArrives) throws SQLException {
@@ -116,8 +117,8 @@ class LostPrepareResponseIT {
     }
 
     private static <T> T wrap(Class<T> type, T target, boolean prepareArrives) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
                     boolean prepares = method.getName().equals("execute")
                             && arguments[0] instanceof String sql
                             && sql.contains("prepare transaction");

@@ -416,9 +416,10 @@ class StatementsIT {
 
     private void insertAndCommit(Connection other) {
         try (other) {
-            org.awaitility.Awaitility.await().atMost(Duration.ofSeconds(10)).until(() -> !fixture.query(
-                            "select 'x' from pg_locks where not granted")
-                    .isEmpty());
+            org.awaitility.Awaitility.await()
+                    .atMost(Duration.ofSeconds(10))
+                    .until(() -> !fixture.query("select 'x' from pg_locks where not granted")
+                            .isEmpty());
             JdbcFixture.execute(other, "insert into note values ('once')");
             other.commit();
         } catch (SQLException e) {

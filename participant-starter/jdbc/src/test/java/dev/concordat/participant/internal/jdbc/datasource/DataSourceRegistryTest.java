@@ -87,9 +87,12 @@ class DataSourceRegistryTest {
                 .returnValue(PROCESS, 21);
 
         assertThatThrownBy(() -> register("orders", shared))
-                .isInstanceOfSatisfying(UnfitDatabaseException.class, unfit -> assertThat(unfit.findings())
-                        .singleElement()
-                        .satisfies(finding -> assertThat(finding.remedy()).contains("pool_mode=session")))
+                .isInstanceOfSatisfying(
+                        UnfitDatabaseException.class,
+                        unfit -> assertThat(unfit.findings())
+                                .singleElement()
+                                .satisfies(
+                                        finding -> assertThat(finding.remedy()).contains("pool_mode=session")))
                 .hasMessageContaining("DataSource 'orders': a pooler");
         assertThat(events).isEmpty();
     }

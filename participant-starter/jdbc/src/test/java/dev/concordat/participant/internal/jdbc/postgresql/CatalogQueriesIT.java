@@ -74,8 +74,9 @@ class CatalogQueriesIT {
         assertThat(queries).contains(LockInspector.WAITS).hasSizeGreaterThan(10);
 
         try (Connection connection = database.connect()) {
-            assertThat(queries).allSatisfy(sql -> assertThat(PlanCost.generic(connection, sql))
-                    .isLessThan(PlanCost.JIT_THRESHOLD / 2));
+            assertThat(queries)
+                    .allSatisfy(sql ->
+                            assertThat(PlanCost.generic(connection, sql)).isLessThan(PlanCost.JIT_THRESHOLD / 2));
         }
     }
 

@@ -107,8 +107,9 @@ class GuardedPrepareIT {
             failASwallowedStatement(connection);
 
             assertThatThrownBy(() -> prepare(connection, gid("1")))
-                    .isInstanceOfSatisfying(SQLException.class, thrown -> assertThat(thrown.getSQLState())
-                            .isEqualTo("25P02"));
+                    .isInstanceOfSatisfying(
+                            SQLException.class,
+                            thrown -> assertThat(thrown.getSQLState()).isEqualTo("25P02"));
         }
     }
 
@@ -120,8 +121,9 @@ class GuardedPrepareIT {
             work(connection);
 
             assertThatThrownBy(() -> prepare(connection, gid))
-                    .isInstanceOfSatisfying(SQLException.class, thrown -> assertThat(thrown.getSQLState())
-                            .isEqualTo("23505"));
+                    .isInstanceOfSatisfying(
+                            SQLException.class,
+                            thrown -> assertThat(thrown.getSQLState()).isEqualTo("23505"));
             connection.rollback();
         }
         assertThat(JdbcFixture.isPrepared(resource, gid)).isFalse();

@@ -95,8 +95,9 @@ final class RouterSources {
                 item.setDataSource(wrapper);
                 return;
             }
-            router.getGroupDataSources().values().forEach(group -> group.getDataSourceMap()
-                    .replace(key, entry, wrapper));
+            router.getGroupDataSources()
+                    .values()
+                    .forEach(group -> group.getDataSourceMap().replace(key, entry, wrapper));
             router.getDataSources().replace(key, entry, wrapper);
             entry = wrapper;
         }

@@ -48,14 +48,15 @@ public final class EclipseLinkCacheGuard implements BeanPostProcessor {
     }
 
     private static void rejectConsistentRead(EntityManager entities) {
-        SnapshotGuard.currentRead().ifPresent(read -> findSharedEntity(entities).ifPresent(entity -> {
-            entities.close();
-            throw SnapshotGuard.reject(
-                    read,
-                    "EclipseLink's shared cache is on for " + entity
-                            + ", and would mix current data with the snapshot."
-                            + " Set the persistence unit's shared-cache-mode to NONE");
-        }));
+        SnapshotGuard.currentRead()
+                .ifPresent(read -> findSharedEntity(entities).ifPresent(entity -> {
+                    entities.close();
+                    throw SnapshotGuard.reject(
+                            read,
+                            "EclipseLink's shared cache is on for " + entity
+                                    + ", and would mix current data with the snapshot."
+                                    + " Set the persistence unit's shared-cache-mode to NONE");
+                }));
     }
 
     private static Optional<String> findSharedEntity(EntityManager entities) {

@@ -116,8 +116,8 @@ record ComparedColumn(int attribute, SelectableMapping mapping, Comparison compa
         boolean mayBeHidden =
                 type.isNullable() || target.hasWhereRestrictions() || target.getSoftDeleteMapping() != null;
         List<ComparedColumn> columns = new ArrayList<>();
-        association.forEachSelectable(
-                (part, column) -> columns.add(new ComparedColumn(position, column, (loaded, row, index, session) -> {
+        association.forEachSelectable((part, column) ->
+                columns.add(new ComparedColumn(position, column, (loaded, row, index, session) -> {
                     Object stored = JdbcValues.read(column.getJdbcMapping(), row, index, session);
                     return loaded == null
                             ? stored != null && !mayBeHidden && association.getJdbcTypeCount() == 1

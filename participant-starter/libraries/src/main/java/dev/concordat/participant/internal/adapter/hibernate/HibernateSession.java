@@ -100,9 +100,10 @@ public record HibernateSession(SessionImplementor session) {
 
     /** Whether it manages an entity in the value of which the other context has no copy. */
     public boolean managesExclusively(@Nullable Object value, EntityManager other) {
-        return entities(value).anyMatch(key -> !other.unwrap(SessionImplementor.class)
-                .getPersistenceContext()
-                .containsEntity(key));
+        return entities(value)
+                .anyMatch(key -> !other.unwrap(SessionImplementor.class)
+                        .getPersistenceContext()
+                        .containsEntity(key));
     }
 
     /** Returns the property values of each loaded entity in the arguments that it manages. */

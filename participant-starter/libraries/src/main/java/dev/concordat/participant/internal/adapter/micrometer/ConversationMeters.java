@@ -25,8 +25,10 @@ public final class ConversationMeters implements MeterBinder {
         count(registry, waits, database -> database.counters().admitted(), "outcome", "admitted");
         count(registry, waits, database -> database.counters().failed(), "outcome", "failed");
         count(registry, waits, database -> database.counters().rejected(), "outcome", "queue-full");
-        count(registry, ParticipantMetric.CONVERSATION_WAIT_TIME, database -> database.counters()
-                .secondsWaited());
+        count(
+                registry,
+                ParticipantMetric.CONVERSATION_WAIT_TIME,
+                database -> database.counters().secondsWaited());
     }
 
     private void count(

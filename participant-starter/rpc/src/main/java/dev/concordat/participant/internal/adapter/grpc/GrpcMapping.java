@@ -104,14 +104,13 @@ public final class GrpcMapping {
 
     /** Returns the status that reports a problem. */
     public static Status status(Problem problem) {
-        Status status =
-                switch (problem.status()) {
-                    case Problem.BAD_REQUEST -> Status.INVALID_ARGUMENT;
-                    case Problem.FORBIDDEN -> Status.PERMISSION_DENIED;
-                    case Problem.NOT_IMPLEMENTED -> Status.UNIMPLEMENTED;
-                    case Problem.UNAVAILABLE -> Status.UNAVAILABLE;
-                    default -> Status.FAILED_PRECONDITION;
-                };
+        Status status = switch (problem.status()) {
+            case Problem.BAD_REQUEST -> Status.INVALID_ARGUMENT;
+            case Problem.FORBIDDEN -> Status.PERMISSION_DENIED;
+            case Problem.NOT_IMPLEMENTED -> Status.UNIMPLEMENTED;
+            case Problem.UNAVAILABLE -> Status.UNAVAILABLE;
+            default -> Status.FAILED_PRECONDITION;
+        };
         return status.withDescription(problem.slug() + ": " + problem.detail());
     }
 }

@@ -65,9 +65,11 @@ public final class GrpcServerAdapter {
                     Map.of(SnapshotHeader.ECHO, snapshot.orElseThrow().echo()));
         }
         return Contexts.interceptCall(
-                Context.current().withValue(JOINED, true), call, headers, (joined, metadata) -> new BranchServerCall<>(
-                                joined, opened.get(), finisher, refusals)
-                        .start(next, metadata));
+                Context.current().withValue(JOINED, true),
+                call,
+                headers,
+                (joined, metadata) ->
+                        new BranchServerCall<>(joined, opened.get(), finisher, refusals).start(next, metadata));
     }
 
     private <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call, Problem problem, Map<String, String> headers) {

@@ -222,8 +222,13 @@ class DubboTest {
     void providerLogsWithTheIdAndAnAbortNamesTheFailedCall(String protocol, CapturedOutput output) {
         Stock remote = shop.refer(stock.url(protocol));
 
-        commit(DEFAULTS, () -> assertThat(remote.add("logged-id"))
-                .isEqualTo(GlobalTransactionContext.current().orElseThrow().id().value()));
+        commit(
+                DEFAULTS,
+                () -> assertThat(remote.add("logged-id"))
+                        .isEqualTo(GlobalTransactionContext.current()
+                                .orElseThrow()
+                                .id()
+                                .value()));
         assertThat(remote.add("logged-id")).isEqualTo("null");
 
         // Repeated, because the aborts of earlier tests may have reached the rate limit of the log.
@@ -261,9 +266,12 @@ class DubboTest {
     void aProvidersRefusalKeepsItsTypeAndAborts(String protocol) {
         Stock remote = shop.refer(stock.url(protocol));
 
-        assertAborts("branch-refused", DEFAULTS, () -> assertThatThrownBy(() -> remote.add("refused"))
-                .isInstanceOf(BranchRefusedException.class)
-                .hasMessageContaining("Stock.add refused the call"));
+        assertAborts(
+                "branch-refused",
+                DEFAULTS,
+                () -> assertThatThrownBy(() -> remote.add("refused"))
+                        .isInstanceOf(BranchRefusedException.class)
+                        .hasMessageContaining("Stock.add refused the call"));
     }
 
     @Test
@@ -348,9 +356,11 @@ class DubboTest {
 
         commit(DEFAULTS, () -> {
             remote.add("kept");
-            atTheLimit(protocol, () -> assertThatThrownBy(() -> remote.add("rejected"))
-                    .isInstanceOf(RpcException.class)
-                    .hasMessageContaining("executes"));
+            atTheLimit(
+                    protocol,
+                    () -> assertThatThrownBy(() -> remote.add("rejected"))
+                            .isInstanceOf(RpcException.class)
+                            .hasMessageContaining("executes"));
         });
 
         assertThat(items(stock)).containsExactly("kept");
@@ -429,9 +439,12 @@ class DubboTest {
     void callsWithoutOneResponseAreRefused(String parameter, String value, String reason) {
         Stock remote = shop.refer(both("dubbo"), parameter, value);
 
-        assertAborts("branch-refused", DEFAULTS, () -> assertThatThrownBy(() -> remote.add("plain"))
-                .isInstanceOf(BranchRefusedException.class)
-                .hasMessageContaining(reason));
+        assertAborts(
+                "branch-refused",
+                DEFAULTS,
+                () -> assertThatThrownBy(() -> remote.add("plain"))
+                        .isInstanceOf(BranchRefusedException.class)
+                        .hasMessageContaining(reason));
 
         assertThat(items(stock)).isEmpty();
     }
@@ -450,8 +463,10 @@ class DubboTest {
             public void onCompleted() {}
         };
 
-        assertAborts("branch-refused", DEFAULTS, () -> assertThatThrownBy(() -> remote.watch("inside", ignoring))
-                .hasMessageContaining("a stream"));
+        assertAborts(
+                "branch-refused",
+                DEFAULTS,
+                () -> assertThatThrownBy(() -> remote.watch("inside", ignoring)).hasMessageContaining("a stream"));
         remote.watch("unrelated", ignoring);
 
         await().untilAsserted(() -> assertThat(items(stock)).containsExactly("unrelated"));
@@ -465,8 +480,10 @@ class DubboTest {
                 .isInstanceOf(GlobalTransactionAbortedException.class)
                 .hasMessageContainingAll("no-participant", "Add or enable it", "Adding the interface")
                 .hasMessageNotContaining("header");
-        assertAborts("no-participant", DEFAULTS, () -> assertThatThrownBy(() -> remote.add("forwarded"))
-                .hasMessageContaining("forwarded a global"));
+        assertAborts(
+                "no-participant",
+                DEFAULTS,
+                () -> assertThatThrownBy(() -> remote.add("forwarded")).hasMessageContaining("forwarded a global"));
         remote.add("unrelated");
 
         assertThat(items(stock)).containsExactly("unrelated");
@@ -606,9 +623,11 @@ class DubboTest {
 
     private void assertAborts(String reason, GlobalTransactionOptions options, Runnable work) {
         assertThatThrownBy(() -> commit(options, work))
-                .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, aborted -> assertThat(aborted.reason())
-                        .as(aborted.getMessage())
-                        .isEqualTo(reason));
+                .isInstanceOfSatisfying(
+                        GlobalTransactionAbortedException.class,
+                        aborted -> assertThat(aborted.reason())
+                                .as(aborted.getMessage())
+                                .isEqualTo(reason));
     }
 
     private void commit(GlobalTransactionOptions options, Runnable work) {

@@ -178,8 +178,9 @@ final class Comparison implements AutoCloseable {
 
     /** Replaces all sessions, so that one failure causes no others. */
     void evictSessions() {
-        pools.values().stream().filter(HikariDataSource::isRunning).forEach(pool -> pool.getHikariPoolMXBean()
-                .softEvictConnections());
+        pools.values().stream()
+                .filter(HikariDataSource::isRunning)
+                .forEach(pool -> pool.getHikariPoolMXBean().softEvictConnections());
     }
 
     @Override

@@ -46,8 +46,8 @@ public final class Broker {
     private <T> T fake(Class<T> type, Object content, Map<String, String> uncommitted) {
         Map<Object, Object> properties = new HashMap<>();
         properties.put("text", content);
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     Class<?> result = method.getReturnType();
                     return switch (method.getName()) {
                         case "getText", "getQueueName" -> properties.get("text");

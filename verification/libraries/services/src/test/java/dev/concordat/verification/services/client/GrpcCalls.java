@@ -62,10 +62,12 @@ public final class GrpcCalls implements Calls, AutoCloseable {
     }
 
     private ManagedChannel channel(URI url) {
-        return channels.computeIfAbsent(url.getPort(), port -> ManagedChannelBuilder.forAddress(url.getHost(), port)
-                .usePlaintext()
-                .intercept(interceptors)
-                .build());
+        return channels.computeIfAbsent(
+                url.getPort(),
+                port -> ManagedChannelBuilder.forAddress(url.getHost(), port)
+                        .usePlaintext()
+                        .intercept(interceptors)
+                        .build());
     }
 
     @Override

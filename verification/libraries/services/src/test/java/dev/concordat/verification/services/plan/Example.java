@@ -86,9 +86,12 @@ public record Example(Service service, Plan plan) {
 
     /** Returns the empty set, and each subset that lacks one element. */
     private static <T> Stream<Set<T>> subsets(Set<T> all) {
-        return Stream.concat(Stream.of(Set.<T>of()), all.stream().map(removed -> all.stream()
-                        .filter(kept -> !kept.equals(removed))
-                        .collect(Collectors.toSet())))
+        return Stream.concat(
+                        Stream.of(Set.<T>of()),
+                        all.stream()
+                                .map(removed -> all.stream()
+                                        .filter(kept -> !kept.equals(removed))
+                                        .collect(Collectors.toSet())))
                 .distinct();
     }
 

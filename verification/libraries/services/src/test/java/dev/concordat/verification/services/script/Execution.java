@@ -115,8 +115,9 @@ public record Execution(Host host, int firstCustomer, List<String> steps, List<S
                         .publishEvent(
                                 new Listeners.Published(phase -> events.add(source + " " + phase + ": " + value))));
             case AUDIT ->
-                done(() -> beans.events().publishEvent(new Listeners.Audited(() -> beans.boundaries()
-                        .transactional(() -> done(() -> beans.store().insert(customer, item))))));
+                done(() -> beans.events()
+                        .publishEvent(new Listeners.Audited(() -> beans.boundaries()
+                                .transactional(() -> done(() -> beans.store().insert(customer, item))))));
             case SEND -> done(() -> beans.jms().convertAndSend("orders", source + ": " + value));
             case THROW_UNCHECKED -> throw new PlannedException();
             case THROW_CHECKED -> throw new PlannedCheckedException();

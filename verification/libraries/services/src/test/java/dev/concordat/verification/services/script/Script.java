@@ -69,8 +69,9 @@ public record Script(int initiator, Block method, boolean warmCaches, boolean by
     }
 
     private static Stream<List<Operation>> shorter(List<Operation> body) {
-        return IntStream.range(0, body.size()).boxed().flatMap(index -> replacements(body.get(index))
-                .map(replacement -> {
+        return IntStream.range(0, body.size())
+                .boxed()
+                .flatMap(index -> replacements(body.get(index)).map(replacement -> {
                     List<Operation> changed = new ArrayList<>(body.subList(0, index));
                     changed.addAll(replacement);
                     changed.addAll(body.subList(index + 1, body.size()));
@@ -79,13 +80,12 @@ public record Script(int initiator, Block method, boolean warmCaches, boolean by
     }
 
     private static Stream<List<Operation>> replacements(Operation operation) {
-        Stream<Operation> smaller =
-                switch (operation) {
-                    case Single single -> Stream.of();
-                    case Block block -> shorter(block.body()).map(body -> new Block(block.boundary(), body));
-                    case Edit edit -> shorter(edit.body()).map(body -> new Edit(edit.customer(), edit.value(), body));
-                    case Call call -> shorter(call.body()).map(body -> new Call(call.service(), body));
-                };
+        Stream<Operation> smaller = switch (operation) {
+            case Single single -> Stream.of();
+            case Block block -> shorter(block.body()).map(body -> new Block(block.boundary(), body));
+            case Edit edit -> shorter(edit.body()).map(body -> new Edit(edit.customer(), edit.value(), body));
+            case Call call -> shorter(call.body()).map(body -> new Call(call.service(), body));
+        };
         return Stream.concat(Stream.of(List.of()), smaller.map(List::of));
     }
 

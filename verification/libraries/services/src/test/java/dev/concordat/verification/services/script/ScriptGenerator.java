@@ -87,12 +87,11 @@ final class ScriptGenerator {
         if (fails) {
             failure = random.nextInt(3, 24);
         }
-        Boundary boundary =
-                switch (random.nextInt(8)) {
-                    case 0 -> Boundary.GLOBAL;
-                    case 1 -> Boundary.GLOBAL_AND_SUPPORTS;
-                    default -> Boundary.GLOBAL_AND_TRANSACTIONAL;
-                };
+        Boundary boundary = switch (random.nextInt(8)) {
+            case 0 -> Boundary.GLOBAL;
+            case 1 -> Boundary.GLOBAL_AND_SUPPORTS;
+            default -> Boundary.GLOBAL_AND_TRANSACTIONAL;
+        };
         List<Operation> body = body(new Place(service, 0, List.of(boundary), null), random.nextInt(2, 8));
         if (fails && actions < failure) {
             body.add(failure());

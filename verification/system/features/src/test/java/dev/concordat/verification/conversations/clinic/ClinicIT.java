@@ -224,8 +224,9 @@ class ClinicIT {
     }
 
     private int status(String address) {
-        Integer status = http.get().uri(address).exchange((request, response) -> response.getStatusCode()
-                .value());
+        Integer status = http.get()
+                .uri(address)
+                .exchange((request, response) -> response.getStatusCode().value());
         return status == null ? 0 : status;
     }
 

@@ -24,9 +24,10 @@ public enum Case {
     WEB_CLIENT(BranchStoreClient.ClientKind.WEB_CLIENT),
     HTTP_INTERFACE(BranchStoreClient.ClientKind.HTTP_INTERFACE),
     FEIGN(BranchStoreClient.ClientKind.FEIGN),
-    ASYNC_METHOD(Rows.USUAL, Rows.NONE, (shop, book) -> shop.notices()
-            .sellAsync(book)
-            .join()),
+    ASYNC_METHOD(
+            Rows.USUAL,
+            Rows.NONE,
+            (shop, book) -> shop.notices().sellAsync(book).join()),
     ASYNC_CALLEE(Rows.NONE, Rows.USUAL, (shop, book) -> shop.branch().sellAsync(book)),
     REDIRECT(Rows.NONE, Rows.USUAL, (shop, book) -> shop.branch().sellAndRedirect(book)),
     FAILED_CALL(Rows.USUAL, Rows.NONE, Case::sellDespiteAFailedCall);
