@@ -28,11 +28,12 @@ jobs:
     env:
       DEBIAN_FRONTEND: noninteractive
       LANG: C.UTF-8
+      MAVEN_VERSION: 3.10.3
     steps:
       # The runner mounts its Docker socket into the job's container. With it, the tests would start their databases with
       # Testcontainers, which only the tests in .ci/containers are known to work with.
       - run: umount /var/run/docker.sock && rm /var/run/docker.sock
-      - run: apt-get update -q && apt-get install -y -q ca-certificates git maven procps
+      - run: apt-get update -q && apt-get install -y -q ca-certificates curl git procps
       - uses: actions/checkout@v5
         with:
           # ReleasedVersionsIT builds the latest release.
@@ -42,6 +43,14 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - name: Install Maven
+        shell: bash
+        run: |
+          curl -fsS "https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/$MAVEN_VERSION/apache-maven-$MAVEN_VERSION-bin.tar.gz" | tar -xz -C /opt
+          echo "/opt/apache-maven-$MAVEN_VERSION/bin" >>"$GITHUB_PATH"
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
