@@ -130,7 +130,7 @@
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
-      <version>3.9.7</version>
+      <version>3.10.0</version>
       <exclusions>
         <exclusion>
           <groupId>io.netty</groupId>
@@ -142,7 +142,7 @@
     <dependency>
       <groupId>com.github.spotbugs</groupId>
       <artifactId>spotbugs-annotations</artifactId>
-      <version>4.9.8</version>
+      <version>4.10.5</version>
       <scope>provided</scope>
     </dependency>
 
@@ -233,7 +233,7 @@
     <dependency>
       <groupId>com.microsoft.playwright</groupId>
       <artifactId>playwright</artifactId>
-      <version>1.62.0</version>
+      <version>1.66.1</version>
       <scope>test</scope>
       <exclusions>
         <!-- 200 MB: Node.js for five platforms. The tests use the one on the PATH. -->
@@ -313,7 +313,7 @@
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <version>3.10.3</version>
+        <version>5.1.14</version>
         <configuration>
           <protoc>${protobuf.version}</protoc>
           <!-- Regenerating would recompile the module in every build. After renaming a message, run "mvn clean". -->

@@ -31,7 +31,7 @@
   </modules>
 
   <properties>
-    <mybatis.version>3.5.20</mybatis.version>
+    <mybatis.version>3.6.0</mybatis.version>
   </properties>
 
   <dependencies>

@@ -147,12 +147,12 @@
     <dependency>
       <groupId>io.agroal</groupId>
       <artifactId>agroal-narayana</artifactId>
-      <version>3.2.1</version>
+      <version>3.3</version>
     </dependency>
     <dependency>
       <groupId>io.agroal</groupId>
       <artifactId>agroal-pool</artifactId>
-      <version>3.2.1</version>
+      <version>3.3</version>
     </dependency>
 
     <dependency>

@@ -10,7 +10,7 @@
 
   <properties>
     <quarkus.version>3.33.2</quarkus.version>
-    <camel.version>4.14.1</camel.version>
+    <camel.version>4.17.0</camel.version>
     <tck.version>2.0.2</tck.version>
     <coordinator.jar>${project.basedir}/../../coordinator/target/concordat-coordinator.jar</coordinator.jar>
     <maven.compiler.release>25</maven.compiler.release>
@@ -89,7 +89,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <!-- The compiler adds the classes that these use. The others need further libraries. -->
           <includes>

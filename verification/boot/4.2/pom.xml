@@ -52,7 +52,7 @@
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
       <artifactId>okhttp-jvm</artifactId>
-      <version>5.1.0</version>
+      <version>5.5.1</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -81,7 +81,7 @@
     <dependency>
       <groupId>org.apache.activemq</groupId>
       <artifactId>activemq-broker</artifactId>
-      <version>6.1.8</version>
+      <version>6.4.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -93,7 +93,7 @@
     <dependency>
       <groupId>org.apache.activemq</groupId>
       <artifactId>activemq-client</artifactId>
-      <version>6.1.8</version>
+      <version>6.4.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -86,13 +86,13 @@
     <dependency>
       <groupId>org.mybatis</groupId>
       <artifactId>mybatis-spring</artifactId>
-      <version>4.0.0</version>
+      <version>4.1.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.baomidou</groupId>
       <artifactId>mybatis-plus-spring</artifactId>
-      <version>3.5.18</version>
+      <version>3.5.19</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -147,7 +147,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- Dubbo 3.3.7 does not start without bytecode verification, by which it detects its missing optional libraries. -->
+          <!-- Dubbo 3.3 does not start without bytecode verification, by which it detects its missing optional libraries. -->
           <argLine>${test.jvm} ${it.jvm} -XX:+BytecodeVerificationRemote</argLine>
         </configuration>
       </plugin>

@@ -63,7 +63,7 @@ final class ClusterChecks {
                             + ", although it is reachable from here.",
                     NextStep.of("Check the network between the nodes, on the ports of concordat.raft.address.")));
         }
-        return findings;
+        return List.copyOf(findings);
     }
 
     private static ClusterFinding conditionFinding(NodeReading node, String condition) {

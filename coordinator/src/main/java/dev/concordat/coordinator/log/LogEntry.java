@@ -3,6 +3,7 @@ package dev.concordat.coordinator.log;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.LogTime;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -43,6 +44,6 @@ public record LogEntry(
         List<LogEntry> parts = new ArrayList<>();
         parts.add(this);
         parts.addAll(joined);
-        return parts;
+        return Collections.unmodifiableList(parts);
     }
 }

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -218,8 +219,9 @@ class ConsoleScreenshots {
                         assertThat(page.getByLabel("Recent operator actions")).isVisible();
                     }
                     int height = (Integer)
-                            page.evaluate(
-                                    "Math.max(430, Math.round(document.querySelector('main').getBoundingClientRect().bottom) + 30)");
+                            Objects.requireNonNull(
+                                    page.evaluate(
+                                            "Math.max(430, Math.round(document.querySelector('main').getBoundingClientRect().bottom) + 30)"));
                     page.setViewportSize(appearance.width, name.equals("transactions") ? appearance.height : height);
                     SmallPng.write(page.screenshot(), target.resolve("console-" + name + appearance.suffix + ".png"));
                     page.setViewportSize(appearance.width, appearance.height);

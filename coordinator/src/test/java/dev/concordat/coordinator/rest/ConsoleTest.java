@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -494,8 +495,8 @@ class ConsoleTest {
             page.keyboard().press("Tab");
             Locator focused = page.locator(":focus");
             if (focused.count() == 1
-                    && (focused.evaluate("element => element.localName").equals(wanted)
-                            || focused.textContent().contains(wanted))) {
+                    && (wanted.equals(focused.evaluate("element => element.localName"))
+                            || Objects.requireNonNull(focused.textContent()).contains(wanted))) {
                 return;
             }
         }
@@ -682,7 +683,8 @@ class ConsoleTest {
             Object overflowing = page.evaluate("() => { const edge = part => document.querySelector(part)"
                     + ".getBoundingClientRect().right; return Math.max(0, edge('main table') - edge('main')) }");
 
-            assertThat(((Number) overflowing).doubleValue()).isLessThan(1);
+            assertThat(((Number) Objects.requireNonNull(overflowing)).doubleValue())
+                    .isLessThan(1);
         }
     }
 
@@ -799,7 +801,7 @@ class ConsoleTest {
             Object seen = first.evaluate("live.pulse.at");
             await().atMost(Duration.ofSeconds(30))
                     .pollInSameThread()
-                    .until(() -> !seen.equals(first.evaluate("live.pulse.at")));
+                    .until(() -> !Objects.equals(seen, first.evaluate("live.pulse.at")));
         }
     }
 

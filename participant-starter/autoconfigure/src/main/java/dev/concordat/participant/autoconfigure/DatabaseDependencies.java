@@ -69,10 +69,10 @@ final class DatabaseDependencies {
                     type, field -> points.add(new DependencyDescriptor(field, true)), DatabaseDependencies::isInjected);
             ReflectionUtils.doWithMethods(
                     type, method -> addParameters(method, points), DatabaseDependencies::isInjected);
-            return points;
+            return List.copyOf(points);
         } catch (ClassNotFoundException | LinkageError | IllegalStateException unloadable) {
             // Spring reports such a class if it has to create the bean.
-            return points;
+            return List.copyOf(points);
         }
     }
 

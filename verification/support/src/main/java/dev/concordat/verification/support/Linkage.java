@@ -102,18 +102,21 @@ public final class Linkage {
         for (int i = 1; i < reader.getItemCount(); i++) {
             int at = reader.getItem(i);
             int tag = at == 0 ? 0 : reader.readByte(at - 1);
-            if (tag == UTF8) {
-                Matcher type = DESCRIPTOR.matcher(
-                        new String(bytes, at + 2, reader.readUnsignedShort(at), StandardCharsets.UTF_8));
-                while (type.find()) {
-                    attempt(name, () -> load(type.group(1)));
+            switch (tag) {
+                case UTF8 -> {
+                    Matcher type = DESCRIPTOR.matcher(
+                            new String(bytes, at + 2, reader.readUnsignedShort(at), StandardCharsets.UTF_8));
+                    while (type.find()) {
+                        attempt(name, () -> load(type.group(1)));
+                    }
                 }
-            } else if (tag == CLASS) {
-                attempt(name, () -> load(reader.readUTF8(at, buffer)));
-            } else if (tag == FIELD || tag == METHOD || tag == INTERFACE_METHOD) {
-                int signature = reader.getItem(reader.readUnsignedShort(at + 2));
-                String member = reader.readUTF8(signature, buffer) + reader.readUTF8(signature + 2, buffer);
-                attempt(name, () -> checkMember(reader.readClass(at, buffer), member, tag));
+                case CLASS -> attempt(name, () -> load(reader.readUTF8(at, buffer)));
+                case FIELD, METHOD, INTERFACE_METHOD -> {
+                    int signature = reader.getItem(reader.readUnsignedShort(at + 2));
+                    String member = reader.readUTF8(signature, buffer) + reader.readUTF8(signature + 2, buffer);
+                    attempt(name, () -> checkMember(reader.readClass(at, buffer), member, tag));
+                }
+                default -> {}
             }
         }
     }

@@ -22,7 +22,7 @@ public final class SentStatements {
     /** Called on the statement's thread, after it has succeeded. */
     public synchronized void record(@Nullable String sql, boolean written, boolean onlyInserts) {
         lastSql = sql;
-        lastThread = Thread.currentThread().getId();
+        lastThread = Thread.currentThread().threadId();
         if (onlyInserts) {
             inserts++;
         } else if (written) {
@@ -31,6 +31,6 @@ public final class SentStatements {
     }
 
     public synchronized Position position() {
-        return new Position(lastThread == Thread.currentThread().getId() ? lastSql : null, inserts, changes);
+        return new Position(lastThread == Thread.currentThread().threadId() ? lastSql : null, inserts, changes);
     }
 }

@@ -209,27 +209,27 @@ public final class Initiator {
         TransactionId id = scope.transaction();
         CompletionPlan.Step step = first;
         while (true) {
-            if (step instanceof CompletionPlan.Step.Commit commit) {
-                step = CompletionPlan.afterCommit(commit.branches(), commit(scope, commit.branches(), maxWait));
-            } else if (step instanceof CompletionPlan.Step.Abort abort) {
-                step = abort(scope, abort, null);
-            } else if (step instanceof CompletionPlan.Step.CleanUp cleanUp) {
-                abort(scope, new CompletionPlan.Step.Abort(cleanUp.abort()), null);
-                return;
-            } else if (step instanceof CompletionPlan.Step.Aborted aborted) {
-                abortLog.write(scope, causeOf(scope, aborted), null);
-                throw new GlobalTransactionAbortedException(
-                        id,
-                        aborted.reason(),
-                        aborted.detail() == null ? null : scope.failures().withLockWaits(aborted.detail()),
-                        null);
-            } else if (step instanceof CompletionPlan.Step.Unknown unknown) {
-                throw new UnknownOutcomeException(id, unknown.detail(), null);
-            } else if (step instanceof CompletionPlan.Step.Completed) {
-                return;
-            } else {
-                // An unknown step must never be reported as a success. Handle new kinds of step above.
-                throw new IllegalStateException("no such step: " + step);
+            switch (step) {
+                case CompletionPlan.Step.Commit commit ->
+                    step = CompletionPlan.afterCommit(commit.branches(), commit(scope, commit.branches(), maxWait));
+                case CompletionPlan.Step.Abort abort -> step = abort(scope, abort, null);
+                case CompletionPlan.Step.CleanUp cleanUp -> {
+                    abort(scope, new CompletionPlan.Step.Abort(cleanUp.abort()), null);
+                    return;
+                }
+                case CompletionPlan.Step.Aborted aborted -> {
+                    abortLog.write(scope, causeOf(scope, aborted), null);
+                    throw new GlobalTransactionAbortedException(
+                            id,
+                            aborted.reason(),
+                            aborted.detail() == null ? null : scope.failures().withLockWaits(aborted.detail()),
+                            null);
+                }
+                case CompletionPlan.Step.Unknown unknown ->
+                    throw new UnknownOutcomeException(id, unknown.detail(), null);
+                case CompletionPlan.Step.Completed _ -> {
+                    return;
+                }
             }
         }
     }

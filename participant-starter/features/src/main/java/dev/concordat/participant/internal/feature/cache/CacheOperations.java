@@ -14,23 +14,30 @@ final class CacheOperations {
     /** Returns the operation with another name and resolver bean. Spring executes no subclasses, so those stay as they are. */
     static CacheOperation copy(CacheOperation operation, String name, String resolver) {
         CacheOperation.Builder copy;
-        if (operation instanceof CacheableOperation cacheable && operation.getClass() == CacheableOperation.class) {
-            CacheableOperation.Builder builder = new CacheableOperation.Builder();
-            builder.setUnless(Objects.requireNonNullElse(cacheable.getUnless(), ""));
-            builder.setSync(cacheable.isSync());
-            copy = builder;
-        } else if (operation instanceof CachePutOperation put && operation.getClass() == CachePutOperation.class) {
-            CachePutOperation.Builder builder = new CachePutOperation.Builder();
-            builder.setUnless(Objects.requireNonNullElse(put.getUnless(), ""));
-            copy = builder;
-        } else if (operation instanceof CacheEvictOperation evict
-                && operation.getClass() == CacheEvictOperation.class) {
-            CacheEvictOperation.Builder builder = new CacheEvictOperation.Builder();
-            builder.setCacheWide(evict.isCacheWide());
-            builder.setBeforeInvocation(evict.isBeforeInvocation());
-            copy = builder;
-        } else {
-            return operation;
+        switch (operation) {
+            case CacheableOperation cacheable
+            when operation.getClass() == CacheableOperation.class -> {
+                CacheableOperation.Builder builder = new CacheableOperation.Builder();
+                builder.setUnless(Objects.requireNonNullElse(cacheable.getUnless(), ""));
+                builder.setSync(cacheable.isSync());
+                copy = builder;
+            }
+            case CachePutOperation put
+            when operation.getClass() == CachePutOperation.class -> {
+                CachePutOperation.Builder builder = new CachePutOperation.Builder();
+                builder.setUnless(Objects.requireNonNullElse(put.getUnless(), ""));
+                copy = builder;
+            }
+            case CacheEvictOperation evict
+            when operation.getClass() == CacheEvictOperation.class -> {
+                CacheEvictOperation.Builder builder = new CacheEvictOperation.Builder();
+                builder.setCacheWide(evict.isCacheWide());
+                builder.setBeforeInvocation(evict.isBeforeInvocation());
+                copy = builder;
+            }
+            default -> {
+                return operation;
+            }
         }
         copy.setName(name);
         copy.setCacheResolver(resolver);

@@ -125,22 +125,16 @@ final class UnevaluatedParts {
                 || (value instanceof Future<?> future && !future.isDone())) {
             return true;
         }
-        if (value instanceof Collection<?> elements) {
-            elements.forEach(this::add);
-        } else if (value instanceof Object[] elements) {
-            Arrays.stream(elements).forEach(this::add);
-        } else if (value instanceof Map<?, ?> map) {
-            map.values().forEach(this::add);
-        } else if (value instanceof Map.Entry<?, ?> entry) {
-            add(entry.getValue());
-        } else if (value instanceof Optional<?> optional) {
-            optional.ifPresent(this::add);
-        } else if (value instanceof AtomicReference<?> reference) {
-            add(reference.get());
-        } else if (value instanceof CompletableFuture<?> future) {
-            add(future.exceptionally(failure -> null).toCompletableFuture().join());
-        } else {
-            addFields(proxies.unproxy(value));
+        switch (value) {
+            case Collection<?> elements -> elements.forEach(this::add);
+            case Object[] elements -> Arrays.stream(elements).forEach(this::add);
+            case Map<?, ?> map -> map.values().forEach(this::add);
+            case Map.Entry<?, ?> entry -> add(entry.getValue());
+            case Optional<?> optional -> optional.ifPresent(this::add);
+            case AtomicReference<?> reference -> add(reference.get());
+            case CompletableFuture<?> future ->
+                add(future.exceptionally(failure -> null).toCompletableFuture().join());
+            default -> addFields(proxies.unproxy(value));
         }
         return false;
     }

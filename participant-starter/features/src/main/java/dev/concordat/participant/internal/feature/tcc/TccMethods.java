@@ -44,7 +44,7 @@ public final class TccMethods {
         }
         Map<Method, TccMethod> found = new HashMap<>();
         annotated.forEach((method, annotation) -> found.put(method, add(TccMethod.of(bean, type, method, annotation))));
-        return found;
+        return Map.copyOf(found);
     }
 
     private static Map<Method, TccBranch> annotated(Class<?> type) {

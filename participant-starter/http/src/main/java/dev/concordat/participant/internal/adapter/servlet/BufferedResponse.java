@@ -61,6 +61,7 @@ final class BufferedResponse extends HttpServletResponseWrapper {
      * Names the writer's charset in the content type, as a container does. This waits until the response is sent, because an error
      * with another charset may still replace the text.
      */
+    @SuppressWarnings("PreferCharsetOverload") // That overload needs Servlet 6.1, and Spring Boot 3.5 has 6.0.
     void declareCharset() {
         BodyWriter current = writer;
         if (current != null && !isCharsetImplied(current.charset())) {

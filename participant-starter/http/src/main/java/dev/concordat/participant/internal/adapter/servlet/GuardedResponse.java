@@ -157,6 +157,7 @@ final class GuardedResponse extends HttpServletResponseWrapper {
     }
 
     @Override
+    @SuppressWarnings("PreferCharsetOverload") // That overload needs Servlet 6.1, and Spring Boot 3.5 has 6.0.
     public void setCharacterEncoding(@Nullable String charset) {
         if (acceptsHeaders()) {
             super.setCharacterEncoding(charset);

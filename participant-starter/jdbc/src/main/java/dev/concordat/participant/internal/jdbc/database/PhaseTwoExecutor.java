@@ -71,25 +71,28 @@ final class PhaseTwoExecutor {
         BranchStore.@Nullable PreparedTransaction prepared = null;
         boolean replicated = false;
         while (true) {
-            if (step instanceof PhaseTwoPlan.Step.FindPrepared) {
-                prepared = branches.store().find(owner, key).orElse(null);
-                step = prepared != null && prepared.isForeign()
-                        ? plan.onForeignOwner(prepared.owner(), prepared.serviceRole())
-                        : plan.onPreparedLookup(prepared == null ? null : prepared.gid());
-            } else if (step instanceof PhaseTwoPlan.Step.FindFence) {
-                step = readFence(key, plan);
-            } else if (step instanceof PhaseTwoPlan.Step.Perform<R> perform) {
-                WriteResult writeResult =
-                        perform(perform.action(), key, perform.gid(), prepared == null ? null : prepared.role());
-                replicated = writeResult.replicated();
-                step = plan.onPerformed(writeResult.effect());
-            } else if (step instanceof PhaseTwoPlan.Step.Done<R> done) {
-                String retryReason = checkDurability(plan.type(), done.result(), replicated, epoch);
-                return retryReason == null ? complete(key, done.result()) : retryLater(plan.type(), retryReason);
-            } else if (step instanceof PhaseTwoPlan.Step.Busy<R> busy) {
-                return retryLater(plan.type(), busy.reason());
-            } else {
-                throw new IllegalStateException("no such step: " + step);
+            switch (step) {
+                case PhaseTwoPlan.Step.FindPrepared<R> _ -> {
+                    prepared = branches.store().find(owner, key).orElse(null);
+                    step = prepared != null && prepared.isForeign()
+                            ? plan.onForeignOwner(prepared.owner(), prepared.serviceRole())
+                            : plan.onPreparedLookup(prepared == null ? null : prepared.gid());
+                }
+                case PhaseTwoPlan.Step.FindFence<R> _ -> step = readFence(key, plan);
+
+                case PhaseTwoPlan.Step.Perform<R> perform -> {
+                    WriteResult writeResult =
+                            perform(perform.action(), key, perform.gid(), prepared == null ? null : prepared.role());
+                    replicated = writeResult.replicated();
+                    step = plan.onPerformed(writeResult.effect());
+                }
+                case PhaseTwoPlan.Step.Done<R> done -> {
+                    String retryReason = checkDurability(plan.type(), done.result(), replicated, epoch);
+                    return retryReason == null ? complete(key, done.result()) : retryLater(plan.type(), retryReason);
+                }
+                case PhaseTwoPlan.Step.Busy<R> busy -> {
+                    return retryLater(plan.type(), busy.reason());
+                }
             }
         }
     }

@@ -64,7 +64,7 @@ record ServerVariables(Map<String, String> values) {
                             "the default isolation level is READ UNCOMMITTED, at which an unfinished branch looks committed",
                             "Set transaction_isolation to READ-COMMITTED or higher; single transactions may still use READ UNCOMMITTED."));
         }
-        return findings;
+        return List.copyOf(findings);
     }
 
     private Optional<Diagnosis> checkVersion() {

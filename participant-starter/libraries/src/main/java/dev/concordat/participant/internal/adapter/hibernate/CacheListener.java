@@ -147,6 +147,6 @@ public final class CacheListener
                 ownerCollections.add(persister);
             }
         });
-        return ownerCollections;
+        return List.copyOf(ownerCollections);
     }
 }

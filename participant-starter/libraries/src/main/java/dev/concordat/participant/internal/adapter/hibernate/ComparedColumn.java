@@ -90,7 +90,7 @@ record ComparedColumn(int attribute, SelectableMapping mapping, Comparison compa
                 columns.add(new ComparedColumn(position, column.mapping, inEmbeddable(type, i, column.comparison)));
             }
         }
-        return columns;
+        return List.copyOf(columns);
     }
 
     private static Comparison inEmbeddable(ComponentType type, int property, Comparison comparison) {

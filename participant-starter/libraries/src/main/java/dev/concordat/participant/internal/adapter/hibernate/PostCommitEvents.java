@@ -61,16 +61,19 @@ final class PostCommitEvents implements Listeners.Advice {
         }
 
         private boolean reportFailure() {
-            if (event instanceof PostInsertEvent insert && listener instanceof PostCommitInsertEventListener target) {
-                target.onPostInsertCommitFailed(insert);
-            } else if (event instanceof PostUpdateEvent update
-                    && listener instanceof PostCommitUpdateEventListener target) {
-                target.onPostUpdateCommitFailed(update);
-            } else if (event instanceof PostDeleteEvent delete
-                    && listener instanceof PostCommitDeleteEventListener target) {
-                target.onPostDeleteCommitFailed(delete);
-            } else {
-                return false;
+            switch (event) {
+                case PostInsertEvent insert
+                when listener instanceof PostCommitInsertEventListener target ->
+                    target.onPostInsertCommitFailed(insert);
+                case PostUpdateEvent update
+                when listener instanceof PostCommitUpdateEventListener target ->
+                    target.onPostUpdateCommitFailed(update);
+                case PostDeleteEvent delete
+                when listener instanceof PostCommitDeleteEventListener target ->
+                    target.onPostDeleteCommitFailed(delete);
+                default -> {
+                    return false;
+                }
             }
             return true;
         }
