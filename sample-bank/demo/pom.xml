@@ -106,7 +106,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <executable>java</executable>
+                  <executable>${java.home}/bin/java</executable>
                   <!-- The progress line needs direct access to the terminal. -->
                   <inheritIo>true</inheritIo>
                   <arguments>

@@ -135,7 +135,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <executable>java</executable>
+                  <executable>${java.home}/bin/java</executable>
                   <inheritIo>true</inheritIo>
                   <arguments>
                     <argument>-XX:+UseSerialGC</argument>

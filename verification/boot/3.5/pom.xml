@@ -45,7 +45,7 @@
     <dependency>
       <groupId>org.apache.dubbo</groupId>
       <artifactId>dubbo-spring-boot-starter</artifactId>
-      <version>3.3.8</version>
+      <version>3.3.7</version>
       <scope>test</scope>
       <!-- WebFlux and gRPC bring what Dubbo needs of these. -->
       <exclusions>

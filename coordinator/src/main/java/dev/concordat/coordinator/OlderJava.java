@@ -11,7 +11,7 @@ import java.util.Properties;
 import java.util.stream.Stream;
 
 /**
- * Builds the error message for a {@code java} that is too old. Usually the machine has a newer JDK, which Maven found.
+ * Builds the error message for a {@code java} that is too old. Usually the machine has a newer JDK, which built the jar.
  */
 final class OlderJava {
 

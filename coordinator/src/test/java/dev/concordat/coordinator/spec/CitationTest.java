@@ -79,7 +79,8 @@ class CitationTest {
             "TransactionalApplicationListener",
             "TwoPhaseBusinessAction",
             "UndeclaredThrowableException",
-            "UserTransaction");
+            "UserTransaction",
+            "UnsupportedClassVersionError");
 
     /** Matches a document with a name in capitals, such as README.md. */
     private static final Pattern DOCUMENT = Pattern.compile("\\b[A-Z]+\\.md\\b");

@@ -1,13 +1,16 @@
 package dev.concordat.participant.propagation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ThreadBinding;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.Supplier;
 import okhttp3.Call;
 import okhttp3.Callback;
@@ -115,9 +118,23 @@ class OkHttpCallbacksTest {
         assertThat(output.getAll()).containsOnlyOnce(LIMIT_WARNING);
     }
 
+    @Test
+    void closingADispatcherOnTheCommonPoolReturns() {
+        Dispatcher dispatcher = new Dispatcher(ForkJoinPool.commonPool());
+        enqueue(client.newBuilder().dispatcher(dispatcher).build(), () -> "wraps the pool")
+                .join();
+        assertThat(dispatcher.executorService()).isNotSameAs(ForkJoinPool.commonPool());
+
+        assertTimeoutPreemptively(Duration.ofSeconds(10), dispatcher.executorService()::close);
+    }
+
     private <T> CompletableFuture<T> enqueue(Supplier<T> callback) {
+        return enqueue(client, callback);
+    }
+
+    private <T> CompletableFuture<T> enqueue(OkHttpClient caller, Supplier<T> callback) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        client.newCall(new Request.Builder().url(server.url("/ok")).build()).enqueue(new Callback() {
+        caller.newCall(new Request.Builder().url(server.url("/ok")).build()).enqueue(new Callback() {
             @Override
             public void onResponse(Call call, Response response) {
                 response.close();

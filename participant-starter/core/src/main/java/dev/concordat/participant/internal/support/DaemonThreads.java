@@ -18,7 +18,7 @@ public final class DaemonThreads {
     public static ThreadFactory named(String name) {
         return task -> {
             Thread thread = new Thread(null, task, name, 0, false);
-            // Newer JDKs would use the system class loader, which does not see the classes of an executable jar.
+            // The JDK would use the system class loader, which does not see the classes of an executable jar.
             thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
             thread.setDaemon(true);
             return thread;

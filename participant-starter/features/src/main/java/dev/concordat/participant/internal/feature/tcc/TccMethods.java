@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.feature.tcc;
 import dev.concordat.participant.tcc.TccBranch;
 import java.lang.reflect.Method;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,7 @@ public final class TccMethods {
         }
         Map<Method, TccMethod> found = new HashMap<>();
         annotated.forEach((method, annotation) -> found.put(method, add(TccMethod.of(bean, type, method, annotation))));
-        return Map.copyOf(found);
+        return Collections.unmodifiableMap(found);
     }
 
     private static Map<Method, TccBranch> annotated(Class<?> type) {

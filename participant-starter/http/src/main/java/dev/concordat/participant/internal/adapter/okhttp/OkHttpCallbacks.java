@@ -116,4 +116,10 @@ final class OkHttpCallbacks extends AbstractExecutorService {
     public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
         return delegate.awaitTermination(timeout, unit);
     }
+
+    /** The default method would never return for the common pool. */
+    @Override
+    public void close() {
+        delegate.close();
+    }
 }
