@@ -133,7 +133,12 @@ public final class EnlistingConnection extends InterceptingConnection implements
 
     @Override
     public void setAutoCommit(boolean enabled) throws SQLException {
-        transaction.setAutoCommit(enabled);
+        try {
+            transaction.setAutoCommit(enabled);
+        } catch (SQLException e) {
+            // Only a failed begin loses work.
+            throw enabled ? e : JdbcCalls.recordIfDisconnected(e);
+        }
     }
 
     @Override

@@ -68,8 +68,9 @@ final class RouterInterceptor implements MethodInterceptor {
     private static Connection open(ProxyMethodInvocation call) throws Throwable {
         try {
             return (Connection) Objects.requireNonNull(call.invocableClone().proceed());
-        } catch (SQLException e) {
-            // Under @DSTransactional, this would have begun the source's local transaction.
+        } catch (SQLException | RuntimeException e) {
+            // Under @DSTransactional, this would have begun the source's local transaction. From 4.6, the library wraps
+            // the failure of a broken connection in an unchecked exception.
             if (TransactionContext.getXID() != null && ConnectionFailures.isRecorded(e)) {
                 ConnectionFailures.recordRollback(CheckedCompletion.SITE);
             }
