@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import okhttp3.OkHttpClient;
 import okhttp3.ResponseBody;
 import org.springframework.context.annotation.Bean;
@@ -45,7 +46,7 @@ final class RetrofitCalls implements Calls {
         try {
             Response<ResponseBody> response = api.post(url).execute();
             if (!response.isSuccessful()) {
-                throw new HttpException(response);
+                throw withBody(new HttpException(response));
             }
             return response.body().string();
         } catch (IOException e) {
@@ -60,6 +61,21 @@ final class RetrofitCalls implements Calls {
                     .thenCompose(response -> api.enqueue(second))
                     .join()
                     .string();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof HttpException failure) {
+                throw new CompletionException(withBody(failure));
+            }
+            throw e;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Retrofit's message has only the status, and the body tells which refusal it is. */
+    private static HttpException withBody(HttpException failure) {
+        try (ResponseBody body = failure.response().errorBody()) {
+            failure.initCause(new IllegalStateException(body.string()));
+            return failure;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
