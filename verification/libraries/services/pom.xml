@@ -147,7 +147,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- Dubbo 3.3 does not start without bytecode verification, by which it detects its missing optional libraries. -->
+          <!-- Dubbo 3.3.7 does not start without bytecode verification, by which it detects its missing optional libraries. -->
           <argLine>${test.jvm} ${it.jvm} -XX:+BytecodeVerificationRemote</argLine>
         </configuration>
       </plugin>
