@@ -85,7 +85,7 @@
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <pcollections.version>5.0.0</pcollections.version>
     <protobuf.version>4.37.1</protobuf.version>
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
     <resilience4j.version>2.4.0</resilience4j.version>
     <pitest.version>1.30.2</pitest.version>
     <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>

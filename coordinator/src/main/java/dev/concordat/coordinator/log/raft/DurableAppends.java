@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delays a follower's reply to the leader until the acknowledged entries are in its log and flushed. Thread-safe.
  *
- * <p>Ratis 3.3.0 wrongly acknowledges three cases, and the leader counts all of them towards a majority: a repeated
+ * <p>Ratis 3.3.1 wrongly acknowledges three cases, and the leader counts all of them towards a majority: a repeated
  * append while the first one is still being flushed; entries that replace others which were truncated before their
  * flush; and entries of a term that a vote has ended meanwhile.
  *

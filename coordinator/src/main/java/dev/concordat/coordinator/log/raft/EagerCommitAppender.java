@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends entries and heartbeats to one follower, and sends a new commit index immediately if the follower has waiting
  * callers. Ratis sends it only with the next entry or heartbeat, which can take half an election timeout (as of Ratis
- * 3.3.0; see ADR 41).
+ * 3.3.1; see ADR 41).
  *
  * <p>It sends no entries until the appends that this node received as a follower have finished. One of them may be
  * truncating the log, and until then Ratis counts the leader's new entries as flushed (S5; see ADR 13).

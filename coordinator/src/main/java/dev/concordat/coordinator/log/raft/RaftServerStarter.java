@@ -1,6 +1,8 @@
 package dev.concordat.coordinator.log.raft;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
@@ -8,6 +10,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
 
 /** Starts the Ratis server on the log in the node's data directory. */
 final class RaftServerStarter {
@@ -23,7 +26,9 @@ final class RaftServerStarter {
             RaftOptions options, RaftTransport transport, AppendPipeline pipeline, CoordinatorStateMachine machine)
             throws IOException {
         RaftGroup group = RaftSettings.group(options);
-        new SnapshotDirectories(options.raftDir().resolve(options.groupUuid().toString())).recover();
+        Path directory = options.raftDir().resolve(options.groupUuid().toString());
+        new SnapshotDirectories(directory).recover();
+        forgetInitialMembers(directory);
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(options.node()))
                 .setStateMachineRegistry(id -> machine)
@@ -41,6 +46,15 @@ final class RaftServerStarter {
             server.close();
             throw e;
         }
+    }
+
+    /**
+     * Lets the settings supply the members until the log has them. Ratis stores those of the first start and rejects any
+     * others, so an operator could not correct a mistyped member.
+     */
+    private static void forgetInitialMembers(Path directory) throws IOException {
+        Files.deleteIfExists(
+                directory.resolve(RaftStorageDirectory.CURRENT_DIR_NAME).resolve("raft-meta.bootstrap"));
     }
 
     /** Rejects a changed address, because the other nodes would silently keep calling the old one. */

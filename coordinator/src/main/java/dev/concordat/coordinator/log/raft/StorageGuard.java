@@ -11,7 +11,7 @@ import org.apache.ratis.util.AtomicFileOutputStream;
 
 /**
  * Closes two durability gaps in Ratis. Ratis flushes entries, but does not sync the directory of a new segment. It also
- * continues when the term, the vote or the members cannot be written, and a candidate then waits forever.
+ * continues when the term or the vote cannot be written, and a candidate then waits forever.
  */
 final class StorageGuard {
 

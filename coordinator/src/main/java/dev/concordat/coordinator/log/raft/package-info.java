@@ -2,7 +2,7 @@
  * The replicated log implementation on Apache Ratis. Only this package uses Ratis. Other packages use {@link
  * dev.concordat.coordinator.log.raft.RatisLog}.
  *
- * <p>These behaviours of Ratis 3.3.0 are overridden. {@code RaftSettings} gives the reason for each changed setting.
+ * <p>These behaviours of Ratis 3.3.1 are overridden. {@code RaftSettings} gives the reason for each changed setting.
  *
  * <ul>
  *   <li>The directory is not synced after the vote file is renamed, and a failed write replaces the vote with an empty
@@ -40,6 +40,8 @@
  *       {@code ColdStartSoakTest}).
  *   <li>Connections have no keep-alive, and heartbeats hide stalled replication. The workaround is
  *       {@code ReplicationMonitor} with {@code LeaderControl} ({@code StalledReplicationTest}).
+ *   <li>The members of the first start are stored, and cannot be corrected even before the first election.
+ *       {@code RaftServerStarter} deletes that file ({@code ColdStartTest}).
  *   <li>The standby role is assigned only at startup. The workaround is {@code StandbyRole}
  *       ({@code RatisMembershipTest}).
  *   <li>The appender can miss a signal and wait for the next heartbeat. The workaround is {@code EagerCommitAppender}
@@ -61,8 +63,8 @@
  * <ul>
  *   <li>Writing or flushing an entry, or closing a segment, fails. Ratis notifies the state machine and continues.
  *   <li>Opening a segment or truncating the log fails. Ratis fails the next entry.
- *   <li>Writing the term, vote or members fails. Ratis logs it and continues.
- *   <li>Loading a snapshot or applying an entry fails. Ratis closes the server.
+ *   <li>Writing the term or vote fails. Ratis logs it and continues.
+ *   <li>Loading a snapshot, applying an entry or writing the members fails. Ratis closes the server.
  *   <li>A follower keeps failing to store entries or a snapshot. Ratis reports that only to the leader.
  *   <li>Anything else ends one of its threads or closes the server. The node exits after 10 s without progress, or
  *       later on a starved machine.

@@ -7,7 +7,7 @@ import org.apache.ratis.server.leader.LogAppender;
 
 /**
  * Gives access to the package-private state of a Ratis leader. The public way to step down, a leadership transfer, is
- * rejected by a leader that has not committed the first entry of its term (as of Ratis 3.3.0; see ADR 55).
+ * rejected by a leader that has not committed the first entry of its term (as of Ratis 3.3.1; see ADR 55).
  */
 public final class LeaderControl {
 

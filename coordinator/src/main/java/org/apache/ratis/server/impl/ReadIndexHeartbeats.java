@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Confirms for each read that the leader still has a majority, using replies to appends sent after the read began.
  * Thread-safe.
  *
- * <p>This class shadows the class of the same name in Ratis 3.3.0, which reuses the confirmation of an earlier read at
+ * <p>This class shadows the class of the same name in Ratis 3.3.1, which reuses the confirmation of an earlier read at
  * the same commit index. With that class, a leader that was paused while another was elected serves stale reads (ADR
  * 16).
  */

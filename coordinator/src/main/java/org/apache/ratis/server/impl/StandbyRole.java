@@ -6,7 +6,7 @@ import org.apache.ratis.server.RaftServer;
 /**
  * Switches a demoted node to the standby (listener) role. Ratis assigns that role only at startup. A node demoted at
  * run time stays a follower, starts an election when the leader dies, finds that it has no vote, and closes itself (as
- * of Ratis 3.3.0; see ADR 12).
+ * of Ratis 3.3.1; see ADR 12).
  */
 public final class StandbyRole {
 

@@ -143,6 +143,13 @@ class DamagedDirectoryTest {
     }
 
     @Test
+    void aDamagedMemberListIsRefused() throws IOException {
+        Files.writeString(find("raft-meta.conf"), "damaged");
+
+        assertRefused("never repaired in place");
+    }
+
+    @Test
     void aDamagedDigestIsRefused() throws IOException {
         Path snapshot = find("snapshot.");
         Path digest = snapshot.resolveSibling(snapshot.getFileName() + ".md5");

@@ -40,7 +40,7 @@ class ReadIndexHeartbeatsTest {
         assertThat(n3.requested).isEqualTo(1);
     }
 
-    /** The class in Ratis 3.3.0 confirms the second read without contacting any follower. */
+    /** The class in Ratis 3.3.1 confirms the second read without contacting any follower. */
     @Test
     void confirmationOfOneReadDoesNotConfirmALaterOne() {
         CompletableFuture<Long> first = read(7);
@@ -54,7 +54,7 @@ class ReadIndexHeartbeatsTest {
         assertThat(second).isCompletedWithValue(7L);
     }
 
-    /** The class in Ratis 3.3.0 makes the second read wait for the first read's heartbeat. */
+    /** The class in Ratis 3.3.1 makes the second read wait for the first read's heartbeat. */
     @Test
     void replyInFlightConfirmsOnlyTheReadThatRequestedIt() {
         CompletableFuture<Long> first = read(7);
