@@ -6,7 +6,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.1.3</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
 
@@ -91,7 +91,7 @@
     <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>
     <shedlock.version>7.12.0</shedlock.version>
     <spotless.version>3.12.0</spotless.version>
-    <spring-cloud.version>2025.1.5</spring-cloud.version>
+    <spring-cloud.version>2026.0.1</spring-cloud.version>
 
     <!-- "try" would reject a resource that only binds a context to the thread, and "fallthrough" the code
          that protoc generates. Error Prone checks the other switches. -->

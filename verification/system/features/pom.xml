@@ -40,7 +40,7 @@
     </dependency>
     <dependency>
       <groupId>dev.concordat</groupId>
-      <artifactId>concordat-verification-boot42</artifactId>
+      <artifactId>concordat-verification-boot41</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

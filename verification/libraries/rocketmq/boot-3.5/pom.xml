@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
   xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <!-- No parent: the root pom's versions of Spring Boot 4.1 would override those that are imported here. -->
+  <!-- No parent: the root pom's versions of Spring Boot would override those that are imported here. -->
   <groupId>dev.concordat</groupId>
   <artifactId>concordat-verification-rocketmq-boot35</artifactId>
   <version>0.12.0</version>

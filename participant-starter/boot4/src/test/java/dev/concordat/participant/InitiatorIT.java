@@ -32,6 +32,7 @@ import org.springframework.web.client.RestTemplate;
 
 /** Tests global transactions from the initiator's side. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 class InitiatorIT {
 
     private final StubCoordinator coordinator = new StubCoordinator();

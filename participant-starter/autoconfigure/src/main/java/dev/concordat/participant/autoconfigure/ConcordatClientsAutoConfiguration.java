@@ -30,6 +30,7 @@ import reactor.core.publisher.Mono;
 /** Instruments client beans, and configures the clients other than Spring's blocking ones. */
 @AutoConfiguration(after = ConcordatAutoConfiguration.class)
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 class ConcordatClientsAutoConfiguration {
 
     @Bean

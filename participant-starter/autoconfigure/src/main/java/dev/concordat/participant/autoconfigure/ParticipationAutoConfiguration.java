@@ -44,6 +44,7 @@ import org.springframework.web.client.RestTemplate;
 @AutoConfiguration(after = {ConcordatAutoConfiguration.class, ParticipantAutoConfiguration.class})
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @EnableConfigurationProperties({WritesOutsideProperties.class, ExcludedBeansProperties.class})
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 class ParticipationAutoConfiguration {
 
     @Bean

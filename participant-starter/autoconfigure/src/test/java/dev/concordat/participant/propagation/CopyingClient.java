@@ -40,6 +40,7 @@ import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /** Each client, with an application that adds headers to a request. One named "inner" adds them below the starter's adapter. */
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 enum CopyingClient {
     REST_CLIENT,
     REST_CLIENT_INNER,

@@ -35,6 +35,7 @@ import reactor.core.publisher.Mono;
         after = {ConcordatAutoConfiguration.class, ConcordatClientsAutoConfiguration.class},
         afterName = ClientBuildersAutoConfiguration.SERVICE_GROUPS + "HttpServiceClientAutoConfiguration")
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 class ClientBuildersAutoConfiguration {
 
     static final String SERVICE_GROUPS = "org.springframework.boot.restclient.autoconfigure.service.";

@@ -55,6 +55,7 @@ import org.springframework.web.reactive.function.client.WebClient;
 
 /** Tests that client beans propagate the transaction however they were created. */
 @Tag("slow")
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 class ClientBeansTest {
 
     private static final String SERVICE = "http://hotels/rooms";

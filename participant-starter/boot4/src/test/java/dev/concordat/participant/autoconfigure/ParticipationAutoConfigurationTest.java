@@ -22,6 +22,7 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 
 /** Tests the participation report for the application's beans, and the listeners on its transaction managers. */
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 class ParticipationAutoConfigurationTest {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()

@@ -60,6 +60,7 @@ import org.springframework.web.servlet.DispatcherServlet;
 
 /** Tests the detection of HTTP clients that are not beans, through the JVM's default proxy selector. */
 @Isolated
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 class PlainClientsTest {
 
     private static final String[] PROPERTIES = {

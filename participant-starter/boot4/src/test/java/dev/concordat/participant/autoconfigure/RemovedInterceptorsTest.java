@@ -56,6 +56,7 @@ import org.springframework.web.reactive.function.client.WebClient;
 
 /** Tests the clients from Spring Boot's builders whose interceptors or filters the application has replaced. */
 @ExtendWith(OutputCaptureExtension.class)
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 class RemovedInterceptorsTest {
 
     private static final String STILL_PARTICIPATES = "but its calls still participate";

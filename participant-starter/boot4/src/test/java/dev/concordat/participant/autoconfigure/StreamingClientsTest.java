@@ -58,6 +58,7 @@ import org.springframework.web.service.registry.HttpServiceProxyRegistry;
 import org.springframework.web.service.registry.ImportHttpServices;
 
 /** Tests that clients do not buffer a body outside transactions, and still intercept every request. */
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 class StreamingClientsTest {
 
     private static final URI ADDRESS = URI.create("http://stock.invalid/upload");

@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.transaction.outgoing.Redirect;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.TransactionHeader;
 import feign.Client;
+import feign.DefaultClient;
 import feign.Request;
 import feign.Response;
 import java.io.ByteArrayInputStream;
@@ -82,7 +83,7 @@ class FeignPropagationTest {
 
     @Test
     void clientKnownToHonorItsOptionsReportsRedirects() throws IOException {
-        for (Class<? extends Client> type : List.of(Client.Default.class, Client.Proxied.class)) {
+        for (Class<? extends Client> type : List.of(DefaultClient.class, Client.Proxied.class)) {
             Client known = Mockito.mock(type);
             Mockito.when(known.execute(ArgumentMatchers.any(), ArgumentMatchers.any()))
                     .thenAnswer(call -> respondingWith(200, null).execute(call.getArgument(0), call.getArgument(1)));

@@ -31,6 +31,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Checks interceptors that the application adds after the starter's, and that send several requests for one call. */
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 class InnerRequestsTest {
 
     enum Client {

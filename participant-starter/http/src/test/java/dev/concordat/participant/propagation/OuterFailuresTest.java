@@ -55,6 +55,7 @@ import retrofit2.http.GET;
 import retrofit2.http.Url;
 
 /** Checks calls whose successful response is rejected or repeated by code that runs above the starter's interceptors. */
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 class OuterFailuresTest {
 
     private static final String REJECTED = "rejected by the application";

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.util.ClassUtils;
 
-/** Checks the artifacts for applications, which are compiled against Spring Boot 4.1, against 3.5. */
+/** Checks the artifacts for applications, which are compiled against Spring Boot 4.2, against 3.5. */
 class LinkageTest {
 
     /** References that are never executed on this version. */

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.util.ClassUtils;
 
-/** Checks the artifacts for applications, which are compiled against Spring Boot 4.1, against 4.0. */
+/** Checks the artifacts for applications, which are compiled against Spring Boot 4.2, against 4.0. */
 class LinkageTest {
 
     @Test

@@ -155,7 +155,7 @@ class KafkaFailuresIT extends BrokerCases {
             cluster.format();
             cluster.startup();
             cluster.waitForReadyBrokers();
-            try (Admin admin = Admin.create(cluster.clientProperties())) {
+            try (Admin admin = cluster.admin()) {
                 admin.createTopics(List.of(
                                 new NewTopic(name, Map.of(0, List.of(0), 1, List.of(1))),
                                 new NewTopic(name + "-other", Map.of(0, List.of(0)))))

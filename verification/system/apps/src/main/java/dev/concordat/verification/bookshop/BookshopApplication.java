@@ -20,6 +20,7 @@ import org.springframework.web.service.registry.ImportHttpServices;
 @EnableResilientMethods
 @EnableFeignClients
 @ImportHttpServices(group = "branch", types = BranchExchange.class)
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 public class BookshopApplication {
 
     public static void main(String[] arguments) {

@@ -10,6 +10,7 @@ import org.springframework.web.reactive.function.client.WebClient;
 
 /** Calls the branch store to sell a book, with any of the common HTTP clients. */
 @Service
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 public class BranchStoreClient {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -17,6 +17,7 @@ import reactor.netty.http.client.HttpClient;
 
 /** Lets every kind of HTTP client call deployed services: it sends the credentials and resolves the names of {@link Host}. */
 @Configuration(proxyBeanMethods = false)
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 public class ClientConfiguration {
 
     @Bean

@@ -47,6 +47,7 @@ import org.springframework.web.reactive.function.BodyInserters;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /** The supported HTTP clients, with their default pools and retries. The first five are request factories of a {@code RestClient}. */
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 enum Client {
     JDK,
     APACHE,

@@ -18,6 +18,7 @@ import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.ClosedPort;
 import dev.concordat.verification.support.TcpRelay;
 import dev.concordat.verification.support.TextMethods;
+import feign.DefaultRetryer;
 import feign.Retryer;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -111,7 +112,7 @@ class UnconnectedCallsIT {
 
         @Bean
         Retryer retryer() {
-            return new Retryer.Default(1, 1, 3);
+            return new DefaultRetryer(1, 1, 3);
         }
     }
 

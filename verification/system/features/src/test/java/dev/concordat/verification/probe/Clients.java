@@ -12,6 +12,7 @@ import retrofit2.Retrofit;
 
 /** Calls a service with gRPC or any of the supported HTTP clients, all created with Spring's builders. */
 @Component
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 class Clients {
 
     private final RestClient restClient;

@@ -45,6 +45,7 @@ import org.springframework.web.service.registry.ImportHttpServices;
     WorkerThreads.class,
     Writes.class
 })
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 class ProbeApplication {
 
     static final Duration READ_TIMEOUT = Duration.ofSeconds(10);

@@ -15,11 +15,11 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.springframework.util.FileSystemUtils;
 
-/** A supported version of Spring Boot other than 4.1, on which all the other tests run. */
+/** A supported version of Spring Boot other than 4.2, on which all the other tests run. */
 enum BootLine {
     V3_5("3.5"),
     V4_0("4.0"),
-    V4_2("4.2");
+    V4_1("4.1");
 
     private final String version;
 
@@ -35,8 +35,8 @@ enum BootLine {
     BootLine callee() {
         return switch (this) {
             case V3_5 -> V4_0;
-            case V4_0 -> V4_2;
-            case V4_2 -> V3_5;
+            case V4_0 -> V4_1;
+            case V4_1 -> V3_5;
         };
     }
 

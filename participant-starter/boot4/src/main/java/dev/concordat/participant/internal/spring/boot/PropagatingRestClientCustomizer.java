@@ -13,6 +13,7 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 
 /** Adds the interceptor to all clients from Boot's builders, including HTTP interface groups. */
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 public final class PropagatingRestClientCustomizer implements RestClientCustomizer, RestTemplateCustomizer {
 
     private final BranchPropagationInterceptor interceptor;

@@ -149,7 +149,9 @@ class DecisionObserverTest {
     @Test
     void timerRecordsTheRequestAndItsResult() {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
-        registry.observationConfig().observationHandler(new DefaultMeterObservationHandler(meters));
+        registry.observationConfig()
+                .observationHandler(
+                        DefaultMeterObservationHandler.builder(meters).build());
 
         client.commit(ID, List.of(), BUDGET, BUDGET, true, null);
 

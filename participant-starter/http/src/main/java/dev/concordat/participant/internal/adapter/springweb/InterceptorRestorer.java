@@ -14,6 +14,7 @@ import org.springframework.web.client.RestTemplate;
  * Puts the starter's interceptor back after {@code RestTemplate.setInterceptors} has removed it. A template calls its initializers
  * before a request reads the list of interceptors, and before its observation begins. Thread-safe.
  */
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 final class InterceptorRestorer implements ClientHttpRequestInitializer {
 
     private final RestTemplate template;

@@ -16,6 +16,7 @@ import org.springframework.web.client.RestTemplate;
  * Adds the interceptor to every {@code RestTemplate}, {@code RestClient} and {@code RestClient.Builder} bean, however it
  * was created. Runs before other post-processors can put a proxy around the bean.
  */
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 public final class RestClientBeanPostProcessor
         implements BeanPostProcessor, SmartInitializingSingleton, PriorityOrdered {
 

@@ -11,6 +11,7 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 
 /** Adds the interceptor to Spring's blocking clients. Every method leaves a client that already has it unchanged. */
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 public final class RestClients {
 
     private static final ClientHttpRequestInterceptor SERVICE_URL_RECORDER = (request, body, execution) -> {

@@ -15,6 +15,7 @@ import org.springframework.http.client.InterceptingClientHttpRequestFactory;
 import org.springframework.web.client.RestTemplate;
 
 /** A template that creates a {@link StreamingRequest} outside transactions, if the starter's interceptor is its only one. */
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 public final class StreamingRestTemplate extends RestTemplate {
 
     private StreamingRestTemplate() {}

@@ -16,6 +16,7 @@ import org.springframework.web.client.RestTemplate;
  * Keeps the starter's interceptor in the request factory of a {@code RestTemplate} that the application has created, as {@link
  * InterceptorPlacement} does for a builder. The bean is a proxy, which sees changes before the next request. Thread-safe.
  */
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 final class TemplatePlacement {
 
     /** The methods after which the interceptor cannot stay in the request factory. */

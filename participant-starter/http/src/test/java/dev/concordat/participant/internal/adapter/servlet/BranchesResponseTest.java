@@ -174,7 +174,7 @@ class BranchesResponseTest {
     void redirectPassesThroughOuterFilters() throws Exception {
         request.addHeader("X-Forwarded-Host", "shop.example");
         request.addHeader("X-Forwarded-Proto", "https");
-        serve((received, response) -> response.sendRedirect("/elsewhere"), new ForwardedHeaderFilter());
+        serve((received, response) -> response.sendRedirect("/elsewhere"), new ForwardedHeaderFilter(false));
 
         assertThat(response.getRedirectedUrl()).isEqualTo("https://shop.example/elsewhere");
         assertThat(response.getHeader(BranchesHeader.NAME)).isEmpty();

@@ -33,6 +33,7 @@ import reactor.core.publisher.Mono;
 
 /** Makes one call in a global transaction, and catches its errors. */
 @RestController
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 class Initiator {
 
     private static final ClientHttpRequestInterceptor HIDES_ERRORS = (request, body, next) -> {

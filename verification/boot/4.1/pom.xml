@@ -7,12 +7,12 @@
     <artifactId>concordat-verification-boot</artifactId>
     <version>0.12.0</version>
   </parent>
-  <artifactId>concordat-verification-boot42</artifactId>
-  <name>Concordat :: verification :: Spring Boot 4.2</name>
-  <description>Checks the starter against Spring Boot 4.2, and resolves the class path of the bookshop on it</description>
+  <artifactId>concordat-verification-boot41</artifactId>
+  <name>Concordat :: verification :: Spring Boot 4.1</name>
+  <description>Checks the starter against Spring Boot 4.1, and resolves the class path of the bookshop on it</description>
   <properties>
-    <spring-boot.version>4.2.1</spring-boot.version>
-    <spring-cloud.version>2026.0.1</spring-cloud.version>
+    <spring-boot.version>4.1.3</spring-boot.version>
+    <spring-cloud.version>2025.1.5</spring-cloud.version>
   </properties>
   <dependencies>
     <!-- The dependencies of the bookshop. -->
