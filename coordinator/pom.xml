@@ -19,10 +19,6 @@
     <!-- Patch releases that are newer than Spring Boot's. Remove each when Spring Boot has caught up. -->
     <jackson-bom.version>3.1.10</jackson-bom.version>
     <jackson-2-bom.version>2.21.10</jackson-2-bom.version>
-    <postgresql.version>42.7.15</postgresql.version>
-    <spring-framework.version>7.0.12</spring-framework.version>
-    <spring-security.version>7.1.4</spring-security.version>
-    <tomcat.version>11.0.30</tomcat.version>
   </properties>
 
   <dependencies>
@@ -46,7 +42,7 @@
     <dependency>
       <groupId>org.springdoc</groupId>
       <artifactId>springdoc-openapi-starter-webmvc-ui</artifactId>
-      <version>3.1.1</version>
+      <version>3.4.0</version>
     </dependency>
     <!-- The console's browser templates, and the locator that finds them on the class path. -->
     <dependency>

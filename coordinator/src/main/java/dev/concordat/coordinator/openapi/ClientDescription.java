@@ -18,6 +18,7 @@ import io.swagger.v3.oas.models.security.SecurityScheme;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -104,6 +105,7 @@ public final class ClientDescription implements OpenApiCustomizer {
         WireEnum.ALL.forEach(each -> components.addSchemas(each.name(), new StringSchema()._enum(each.values())));
         Map<String, Schema<?>> schemas = new TreeMap<>();
         components.getSchemas().forEach(schemas::put);
+        schemas.values().forEach(ClientDescription::removeNullType);
         WireRecords records = new WireRecords(handlers.values());
         schemas.forEach((name, schema) -> records.fieldsOf(name).forEach(field -> describe(schema, field)));
         Examples examples = new Examples(schemas);
@@ -152,12 +154,22 @@ public final class ClientDescription implements OpenApiCustomizer {
 
     private static void describe(Operation operation, Parameter parameter) {
         String key = operation.getOperationId() + "." + parameter.getName();
+        removeNullType(parameter.getSchema());
         WireEnum.ofField(key).ifPresent(keywords -> parameter.setSchema(reference(keywords)));
         if (parameter.getName().equals("limit")) {
             parameter.setSchema(new IntegerSchema());
         }
         if (REQUIRED_PARAMETERS.contains(key)) {
             parameter.setRequired(true);
+        }
+    }
+
+    /** Springdoc takes a nullable parameter or body for the JSON value null, but it is only optional. */
+    private static void removeNullType(Schema<?> schema) {
+        if (schema.getTypes() != null) {
+            Set<String> types = new HashSet<>(schema.getTypes());
+            types.remove("null");
+            schema.setTypes(types.isEmpty() ? null : types);
         }
     }
 
