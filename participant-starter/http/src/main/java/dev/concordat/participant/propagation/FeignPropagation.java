@@ -6,6 +6,7 @@ import feign.Capability;
 import feign.Client;
 import feign.RequestInterceptor;
 import feign.ResponseInterceptor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Propagates the global transaction through Feign, as {@link BranchPropagationInterceptor} does for {@code RestClient}.
@@ -26,9 +27,14 @@ public final class FeignPropagation implements Capability {
         return adapter.enrich(client);
     }
 
-    /** Redirects are left to the client, so a participant that has written refuses them. */
+    /**
+     * Redirects are left to the client, so a participant that has written refuses them.
+     *
+     * @param client null if the builder has none. Feign's default client then runs on virtual threads, instead of on the
+     *     builder's {@code executorService}
+     */
     @Override
-    public AsyncClient<Object> enrich(AsyncClient<Object> client) {
+    public AsyncClient<Object> enrich(@Nullable AsyncClient<Object> client) {
         return adapter.enrich(client);
     }
 

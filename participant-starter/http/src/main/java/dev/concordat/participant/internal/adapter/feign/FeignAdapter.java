@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the calls of Feign's clients, and observes how their responses are decoded. Thread-safe. */
@@ -53,8 +54,8 @@ public final class FeignAdapter {
         };
     }
 
-    public AsyncClient<Object> enrich(AsyncClient<Object> client) {
-        AsyncClient<Object> propagating = propagating(client);
+    public AsyncClient<Object> enrich(@Nullable AsyncClient<Object> client) {
+        AsyncClient<Object> propagating = propagating(client == null ? defaultAsyncClient() : client);
         return (request, options, context) -> {
             BranchScope scope = BranchScope.current().orElse(null);
             if (scope == null) {
@@ -70,6 +71,12 @@ public final class FeignAdapter {
                 throw e;
             }
         };
+    }
+
+    /** Feign creates its default client only after it has applied the capabilities, so that one would not participate. */
+    @SuppressWarnings("deprecation") // The Feign of Spring Cloud 2025 lacks the replacements.
+    private static AsyncClient<Object> defaultAsyncClient() {
+        return new AsyncClient.Default<>(new Client.Default(null, null), Executors.newVirtualThreadPerTaskExecutor());
     }
 
     private AsyncClient<Object> propagating(AsyncClient<Object> client) {
