@@ -14,10 +14,10 @@ final class ExceededLimit {
     static AbortCause branches() {
         return new AbortCause(
                 AbortCode.TOO_LARGE,
-                "the transaction exceeds the limit of " + Limits.MAX_BRANCHES + " branches. Each local transaction that"
-                        + " writes is one branch; those that only read do not count. Combine writes in one @Transactional"
-                        + " method or in one call, or use @GlobalTransactional(prepare = ON_REQUEST), which needs one"
-                        + " branch per database");
+                "the transaction exceeds the limit of " + Limits.MAX_BRANCHES
+                        + " branches. Each TCC try or saga step is"
+                        + " one branch, and so is each database that a service writes. With early prepare, each local"
+                        + " transaction that writes is one. Process several items per try, step or local transaction");
     }
 
     static AbortCause operations() {

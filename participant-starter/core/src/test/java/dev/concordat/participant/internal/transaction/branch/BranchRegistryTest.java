@@ -328,7 +328,7 @@ class BranchRegistryTest {
 
         assertThatIllegalStateException()
                 .isThrownBy(registry.local()::open)
-                .withMessageContainingAll("64 branches", "ON_REQUEST");
+                .withMessageContainingAll("64 branches", "Process several items");
         assertThat(registry.globalAbortCause()).map(AbortCause::reason).contains("too-large");
         assertThat(registry.sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);
     }
