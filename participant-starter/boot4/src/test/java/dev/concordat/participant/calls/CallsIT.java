@@ -69,6 +69,7 @@ import reactor.core.scheduler.Schedulers;
 
 /** Tests the effects of calls in a global transaction, with every HTTP client. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 class CallsIT {
 
     private final StubCoordinator coordinator = new StubCoordinator();

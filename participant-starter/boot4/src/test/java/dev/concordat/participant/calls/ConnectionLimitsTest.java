@@ -66,6 +66,7 @@ import reactor.netty.resources.ConnectionProvider;
 /** Tests how many calls the clients from Spring Boot's builders send concurrently, inside and outside of transactions. */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 class ConnectionLimitsTest {
 
     /** More than the default limits of Apache's and Jetty's clients. */

@@ -51,6 +51,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 class HotRowIT {
 
     private static final int TRANSACTIONS = 32;

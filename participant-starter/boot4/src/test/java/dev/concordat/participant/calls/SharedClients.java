@@ -32,6 +32,7 @@ import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /** The builders, clients and executors of one application that its threads may share, each with a way to call the hotel. */
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 final class SharedClients implements AutoCloseable {
 
     /** Writes a note at the hotel. */

@@ -14,6 +14,7 @@ import org.springframework.web.service.registry.ImportHttpServices;
 @EnableAutoConfiguration
 @ImportHttpServices(group = "hotel", types = HotelService.class)
 @Import({Notes.class, NotesController.class, Journeys.class, CommitListener.class})
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 public class NotesApplication {
 
     @Bean

@@ -35,6 +35,7 @@ import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /** Calls the {@link Callee} through each library. Every client is a bean, or comes from one. */
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 final class Clients {
 
     static final String USUAL = "RestClient";
