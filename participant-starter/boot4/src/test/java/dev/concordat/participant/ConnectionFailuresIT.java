@@ -144,6 +144,10 @@ class ConnectionFailuresIT {
         String reportInTheBody() {
             return "failed";
         }
+
+        /** Leaves an empty 200, as Spring MVC before 7.1 does if it takes an exception for a disconnect. */
+        @ExceptionHandler(UncheckedIOException.class)
+        void ignoreAsDisconnect() {}
     }
 
     @AfterAll

@@ -237,8 +237,8 @@ public final class BranchContextFilter implements Filter {
     }
 
     /**
-     * Spring MVC takes any {@code EOFException} for a client that has left, also one from a cache or a third party, and then
-     * leaves the status at 200. A local transaction's failure has been recorded already if it counts.
+     * Before 7.1, Spring MVC takes any {@code EOFException} for a client that has left, also one from a cache or a third party,
+     * and then leaves the status at 200. A local transaction's failure has been recorded already if it counts.
      */
     private static boolean isMistakenForDisconnect(Throwable handled, BranchesResponse response) {
         return response.isEmptySuccess()
