@@ -23,6 +23,7 @@ import java.util.Properties;
 import javax.sql.DataSource;
 import org.apache.commons.dbcp2.BasicDataSource;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -43,6 +44,31 @@ class PoolSettingsIT {
         try {
             assertThat(query(login(pool), "concat(@init, @@wait_timeout, @@autocommit + 0)"))
                     .isEqualTo("sql12341");
+        } finally {
+            Pool.close(pool);
+        }
+    }
+
+    @Test
+    void connectionsUseAPasswordInTheUrlOfTomcatsPool() throws SQLException {
+        var pool = new org.apache.tomcat.jdbc.pool.DataSource();
+        pool.setDriverClassName("org.mariadb.jdbc.Driver");
+        pool.setUrl(database.url() + (database.url().contains("?") ? "&" : "?") + "user=" + database.user()
+                + "&password=" + database.password());
+        try {
+            assertThat(query(login(pool), "current_user()")).isEqualTo(database.user() + "@%");
+        } finally {
+            Pool.close(pool);
+        }
+    }
+
+    @Test
+    void connectionsExecuteAllInitializationStatementsOfTomcatsPool() throws SQLException {
+        var pool = (org.apache.tomcat.jdbc.pool.DataSource) Pool.TOMCAT.create(database, 1, true);
+        pool.setInitSQL("set @replaced = 'single'");
+        pool.setInitSQLs(List.of(INIT_SQL, "set @init = concat(@init, 's')"));
+        try {
+            assertThat(query(login(pool), "concat_ws(',', @init, @replaced)")).isEqualTo("sqls");
         } finally {
             Pool.close(pool);
         }
@@ -96,7 +122,7 @@ class PoolSettingsIT {
                 hikari.setConnectionInitSql(INIT_SQL);
             }
             case org.apache.tomcat.jdbc.pool.DataSource tomcat -> {
-                tomcat.getDbProperties().setProperty(PROPERTY, VALUE);
+                tomcat.getPoolProperties().getDbProperties().setProperty(PROPERTY, VALUE);
                 tomcat.setInitSQL(INIT_SQL);
             }
             case BasicDataSource dbcp -> {

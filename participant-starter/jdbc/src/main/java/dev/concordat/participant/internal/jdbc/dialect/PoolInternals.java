@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import javax.sql.DataSource;
+import javax.sql.PooledConnection;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,7 @@ public final class PoolInternals {
             List.of("com.p6spy.", "net.ttddyy.dsproxy.", "com.alibaba.druid.pool.ha.");
     private static final @Nullable Class<?> AGROAL = load("io.agroal.pool.wrapper.ConnectionWrapper");
     private static final @Nullable Class<?> TOMCAT = load("org.apache.tomcat.jdbc.pool.PooledConnection");
+    private static final @Nullable Class<?> TOMCAT_INTERCEPTOR = load("org.apache.tomcat.jdbc.pool.JdbcInterceptor");
 
     private PoolInternals() {}
 
@@ -100,24 +102,36 @@ public final class PoolInternals {
                     : loggingProxyTarget(connection);
             return target instanceof Connection inner
                     ? closesPooledConnection(inner)
-                    : !(connection instanceof ConnectionProxy) && tomcatConnection(connection) != null;
+                    : !(connection instanceof ConnectionProxy) && isFromTomcat(connection);
         } catch (RuntimeException e) {
             LOG.debug("Could not find the target of a connection proxy", e);
             return false;
         }
     }
 
+    /** Newer versions of Tomcat's pool unwrap to the handle that they lend, and older ones to the class behind it. */
+    private static boolean isFromTomcat(Connection connection) {
+        if (TOMCAT_INTERCEPTOR == null) {
+            return false;
+        }
+        Object handle = unwrap(connection, PooledConnection.class);
+        return (handle != null
+                        && Proxy.isProxyClass(handle.getClass())
+                        && TOMCAT_INTERCEPTOR.isInstance(Proxy.getInvocationHandler(handle)))
+                || unwrap(connection, TOMCAT) != null;
+    }
+
     /**
-     * Tomcat's pool unwraps to its own class, although {@code isWrapperFor} denies it. Some other wrappers return their
-     * target whatever type is requested.
+     * Tomcat's pool unwraps to a type although {@code isWrapperFor} denies it. Some other wrappers return their target
+     * whatever type is requested.
      */
-    private static @Nullable Object tomcatConnection(Connection connection) {
-        if (TOMCAT == null) {
+    private static @Nullable Object unwrap(Connection connection, @Nullable Class<?> type) {
+        if (type == null) {
             return null;
         }
         try {
-            Object unwrapped = connection.unwrap(TOMCAT);
-            return TOMCAT.isInstance(unwrapped) ? unwrapped : null;
+            Object unwrapped = connection.unwrap(type);
+            return type.isInstance(unwrapped) ? unwrapped : null;
         } catch (SQLException anotherPool) {
             return null;
         }
@@ -139,7 +153,7 @@ public final class PoolInternals {
             if (AGROAL != null && AGROAL.isInstance(pooled)) {
                 PoolMember.AGROAL_FLUSH.get(PoolMember.AGROAL_HANDLER.get(pooled));
             } else {
-                PoolMember.TOMCAT_DISCARD.get(tomcatConnection(pooled), true);
+                PoolMember.TOMCAT_DISCARD.get(unwrap(pooled, TOMCAT), true);
             }
         } catch (RuntimeException e) {
             LOG.debug("Could not mark a connection for eviction from its pool", e);

@@ -4,16 +4,22 @@ import dev.concordat.participant.internal.jdbc.dialect.PoolMember;
 import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.SQLException;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.apache.tomcat.jdbc.pool.DataSourceProxy;
+import org.apache.tomcat.jdbc.pool.PoolConfiguration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.util.ClassUtils;
 
 /** Adapts Tomcat's pool. */
 final class TomcatPool implements ApplicationPool {
+
+    private static final String INIT_SQLS = "initSQLs";
 
     private final DataSourceProxy pool;
     private volatile boolean wasStarted;
@@ -38,11 +44,25 @@ final class TomcatPool implements ApplicationPool {
     @Override
     public Login login() {
         String user = pool.getUsername();
-        // The DataSource's own getter returns a placeholder.
-        String password = pool.getPoolProperties().getPassword();
+        String password = unmasked().getPassword();
         return new Login(user, () -> connect(user, password))
                 .in(pool.getDefaultCatalog(), null)
-                .executing(Collections.singleton(pool.getInitSQL()));
+                .executing(initStatements());
+    }
+
+    /** The DataSource's own getters hide passwords, also in the URL and among the driver's properties. */
+    private PoolConfiguration unmasked() {
+        return pool.getPoolProperties();
+    }
+
+    /** Only newer versions have a list of statements, which then replaces the single one. */
+    private Collection<@Nullable String> initStatements() {
+        BeanWrapper properties = PropertyAccessorFactory.forBeanPropertyAccess(pool);
+        return properties.isReadableProperty(INIT_SQLS)
+                        && properties.getPropertyValue(INIT_SQLS) instanceof Collection<?> list
+                        && !list.isEmpty()
+                ? list.stream().<@Nullable String>map(String.class::cast).toList()
+                : Collections.<@Nullable String>singleton(pool.getInitSQL());
     }
 
     private Connection connect(@Nullable String user, @Nullable String password) throws SQLException {
@@ -57,7 +77,7 @@ final class TomcatPool implements ApplicationPool {
                 ? null
                 : BeanUtils.instantiateClass(
                         ClassUtils.resolveClassName(pool.getDriverClassName(), null), Driver.class);
-        return Login.of(driver, pool.getUrl(), pool.getDbProperties(), user, password)
+        return Login.of(driver, unmasked().getUrl(), unmasked().getDbProperties(), user, password)
                 .connector()
                 .get();
     }
