@@ -71,6 +71,7 @@ class OutboxAutoConfiguration {
         private static final List<String> CLIENTS = List.of(
                 "jakarta.jms.ConnectionFactory",
                 "org.apache.kafka.clients.producer.KafkaProducer",
+                "org.springframework.amqp.client.AmqpClient",
                 "org.springframework.amqp.rabbit.core.RabbitTemplate",
                 "org.springframework.cloud.stream.binder.DefaultBinderFactory",
                 RocketMqPostProcessor.PRODUCER);

@@ -19,6 +19,7 @@ public final class DirectSendPostProcessor implements BeanPostProcessor {
     private static final Map<String, Pattern> WATCHED = Map.of(
             "jakarta.jms.ConnectionFactory", Pattern.compile("create\\w*(Connection|Context)"),
             "org.apache.kafka.clients.producer.KafkaProducer", Pattern.compile("send"),
+            "org.springframework.amqp.client.AmqpClient", Pattern.compile("send|sendToDefault|to"),
             "org.springframework.rabbit.stream.producer.RabbitStreamTemplate", Pattern.compile("send|convertAndSend"));
 
     private static final Pattern LIBRARY = Pattern.compile(

@@ -10,6 +10,7 @@ import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.SenderContext;
 import java.util.List;
+import org.springframework.amqp.support.converter.SimpleMessageConverter;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Bean;
@@ -61,6 +62,12 @@ public class Shop {
             }
         });
         return registry;
+    }
+
+    /** Stream's Rabbit binder brings Boot's AMQP starter, whose default converter would write text as JSON. */
+    @Bean
+    SimpleMessageConverter amqpConverter() {
+        return new SimpleMessageConverter();
     }
 
     @Bean

@@ -27,7 +27,7 @@ class WithoutBrokerIT {
     @EnableAutoConfiguration(
             excludeName = {
                 Shop.JPA,
-                "org.springframework.boot.amqp.autoconfigure.RabbitAutoConfiguration",
+                "org.springframework.boot.rabbitmq.autoconfigure.RabbitAutoConfiguration",
                 "org.springframework.boot.jms.autoconfigure.JmsAutoConfiguration",
                 "org.springframework.boot.kafka.autoconfigure.KafkaAutoConfiguration",
                 "org.springframework.cloud.stream.config.BindingServiceConfiguration",
