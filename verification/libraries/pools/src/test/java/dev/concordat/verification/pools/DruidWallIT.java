@@ -11,13 +11,17 @@ import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Prepare;
 import dev.concordat.participant.lock.FencingTokens;
 import dev.concordat.verification.support.Database;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.function.Supplier;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests that Druid's wall checks the application's SQL, and not the starter's. */
@@ -80,6 +84,33 @@ class DruidWallIT {
             }
         }
         assertThat(wall.getViolationCount()).isZero();
+    }
+
+    /** Druid reads the database's name when it prepares a statement, and pgjdbc queries it once per connection. */
+    @Test
+    void everyFeatureWorksOnANewConnection() throws SQLException {
+        try (ShopOnPool shop = new ShopOnPool(
+                new PoolSetup(Server.POSTGRESQL, Pool.DRUID, true, JdbcProxy.NONE),
+                "concordat.participant.snapshots=true",
+                "concordat.one-phase-commit=true")) {
+            DruidDataSource druid = shop.bean(DataSource.class).unwrap(DruidDataSource.class);
+            for (Scenario scenario : Scenario.values()) {
+                druid.shrink();
+                scenario.run(shop);
+            }
+
+            shop.write("note");
+            shop.bean(GlobalTransactionTemplate.class).execute(DEFAULTS.withSnapshot("shop"), transaction -> {
+                druid.shrink();
+                shop.local(() -> assertThat(shop.read("note")).isOne());
+                shop.local(() -> {
+                    assertThat(shop.jdbc.execute((ConnectionCallback<String>) Connection::getSchema))
+                            .isEqualTo("public");
+                    assertThat(shop.read("note")).isOne();
+                });
+                return true;
+            });
+        }
     }
 
     @ParameterizedTest

@@ -47,6 +47,7 @@ final class SnapshotConnection extends InterceptingConnection implements Connect
             return shared.wrap(type, this, factory.create(shared.session().connection()), sql);
         }
         transaction.leaveEarlierRead();
+        transaction.beforeStatementCreation();
         // A driver may query the catalog for the parameters of a procedure.
         try (Bypass bypass = type == CallableStatement.class ? transaction.beginCatalogQuery() : Bypass.NONE) {
             return ImportingStatement.wrap(type, this, transaction, factory.create(enlisting));

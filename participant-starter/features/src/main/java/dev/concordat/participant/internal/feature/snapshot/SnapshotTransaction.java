@@ -14,6 +14,7 @@ import dev.concordat.participant.internal.transaction.guard.Guards;
 import dev.concordat.participant.internal.transaction.guard.SnapshotGuard;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -160,9 +161,22 @@ final class SnapshotTransaction {
         boolean pending = isImportPending();
         T result = inspection.apply(connection);
         if (pending && access.state() != DriverView.State.IDLE) {
-            access.physical().rollback();
+            rollBackDriverQueries();
         }
         return result;
+    }
+
+    /** Bypasses the pool, because Druid ignores a rollback before the first statement. */
+    private void rollBackDriverQueries() throws SQLException {
+        Connection pooled = access.physical();
+        Objects.requireNonNullElse(access.dialect().physical(pooled), pooled).rollback();
+    }
+
+    /** Lets pgjdbc cache the database's name, which Druid reads for each statement. That query would prevent the import. */
+    void beforeStatementCreation() throws SQLException {
+        if (isImportPending()) {
+            inspect(access.physical(), Connection::getCatalog);
+        }
     }
 
     /** Imports the snapshot first, because HikariCP queries the schema that it has set. */
@@ -172,7 +186,7 @@ final class SnapshotTransaction {
                 importIfReading();
             } catch (BranchRefusedException recorded) {
                 // The read has failed. Code that selects a tenant rarely closes its connection if setSchema throws.
-                access.physical().rollback();
+                rollBackDriverQueries();
                 schemaSetWithoutImport = true;
             }
         }
