@@ -172,7 +172,7 @@ final class SnapshotTransaction {
         Objects.requireNonNullElse(access.dialect().physical(pooled), pooled).rollback();
     }
 
-    /** Lets pgjdbc cache the database's name, which Druid reads for each statement. That query would prevent the import. */
+    /** Lets pgjdbc cache the database's name, which Druid reads to prepare a statement. That query would prevent the import. */
     void beforeStatementCreation() throws SQLException {
         if (isImportPending()) {
             inspect(access.physical(), Connection::getCatalog);

@@ -201,10 +201,12 @@ public final class EnlistingDataSource extends DelegatingDataSource implements C
             boolean mayHaveLocalTenant =
                     advised && !enlistment.declaredSettings().isEmpty();
             if (plainPool && !mayHaveLocalTenant && !connection.getAutoCommit() && needsOwnTransaction()) {
-                DriverView.State state = enlistment.driver(connection).state();
+                DriverView driver = enlistment.driver(connection);
+                DriverView.State state = driver.state();
                 if (state == DriverView.State.OPEN || state == DriverView.State.FAILED) {
+                    // Druid would skip the rollback, because it has seen no statement of this borrower.
                     BorrowedConnection.cleanUp(
-                            connection, state == DriverView.State.OPEN ? connection::commit : connection::rollback);
+                            connection, state == DriverView.State.OPEN ? connection::commit : driver::rollBack);
                 }
             }
             return connection;

@@ -122,8 +122,8 @@ public final class PoolInternals {
     }
 
     /**
-     * Tomcat's pool unwraps to a type although {@code isWrapperFor} denies it. Some other wrappers return their target
-     * whatever type is requested.
+     * Older versions of Tomcat's pool unwrap to a type although {@code isWrapperFor} denies it. Some other wrappers return
+     * their target whatever type is requested.
      */
     private static @Nullable Object unwrap(Connection connection, @Nullable Class<?> type) {
         if (type == null) {

@@ -68,7 +68,7 @@ public interface ApplicationPool {
                 : Optional.empty();
     }
 
-    /** Tomcat's pool does not unwrap to itself, and some wrappers throw instead of returning false. */
+    /** Older versions of Tomcat's pool do not unwrap to themselves, and some wrappers throw instead of returning false. */
     private static @Nullable DataSource unwrap(DataSource dataSource, Class<?> type) {
         if (AopProxyUtils.getSingletonTarget(dataSource) instanceof DataSource target) {
             return unwrap(target, type);

@@ -271,6 +271,10 @@ final class PostgresBranch implements OpenBranch {
                 driver.rollBack();
             }
             connection.rollback();
+            // Druid skips the rollback if it has seen no statement, as after a COPY on the unwrapped connection.
+            if (driver.state() == DriverView.State.OPEN || driver.state() == DriverView.State.FAILED) {
+                driver.rollBack();
+            }
         });
     }
 
