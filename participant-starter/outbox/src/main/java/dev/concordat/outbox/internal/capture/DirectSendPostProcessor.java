@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.util.ClassUtils;
@@ -19,7 +20,7 @@ public final class DirectSendPostProcessor implements BeanPostProcessor {
     private static final Map<String, Pattern> WATCHED = Map.of(
             "jakarta.jms.ConnectionFactory", Pattern.compile("create\\w*(Connection|Context)"),
             "org.apache.kafka.clients.producer.KafkaProducer", Pattern.compile("send"),
-            "org.springframework.amqp.client.AmqpClient", Pattern.compile("send|sendToDefault|to"),
+            "org.springframework.amqp.client.AmqpClient", Pattern.compile("send|sendToDefault"),
             "org.springframework.rabbit.stream.producer.RabbitStreamTemplate", Pattern.compile("send|convertAndSend"));
 
     private static final Pattern LIBRARY = Pattern.compile(
@@ -44,19 +45,30 @@ public final class DirectSendPostProcessor implements BeanPostProcessor {
     public Object postProcessAfterInitialization(Object bean, String name) {
         for (Map.Entry<Class<?>, Pattern> watched : watchedTypes.entrySet()) {
             if (watched.getKey().isInstance(bean) && !exposesFields(bean.getClass())) {
-                DirectSends sends = new DirectSends(name);
-                MethodInterceptor advice = call -> {
-                    if (watched.getValue().matcher(call.getMethod().getName()).matches()) {
-                        sends.rejectInTransaction();
-                    }
-                    return call.proceed();
-                };
+                MethodInterceptor advice = rejectSends(watched.getKey(), watched.getValue(), new DirectSends(name));
                 return AopUtils.isCglibProxy(bean) || TransparentProxy.canExtend(bean.getClass())
                         ? TemplatePostProcessor.proxy(bean, advice)
                         : finalBeans.advise(bean, name, advice, "its messages could be sent before the decision");
             }
         }
         return bean;
+    }
+
+    /** Also watches the steps of a fluent API, which an application may create before the transaction. */
+    private static MethodInterceptor rejectSends(Class<?> client, Pattern methods, DirectSends sends) {
+        return call -> {
+            if (methods.matcher(call.getMethod().getName()).matches()) {
+                sends.rejectInTransaction();
+            }
+            Object result = call.proceed();
+            Class<?> step = call.getMethod().getReturnType();
+            if (result == null || !step.isInterface() || step.getNestHost() != client) {
+                return result;
+            }
+            ProxyFactory proxy = new ProxyFactory(result);
+            proxy.addAdvice(rejectSends(client, methods, sends));
+            return proxy.getProxy(step.getClassLoader());
+        };
     }
 
     /** A proxy has empty fields, which an application that wrote the class may read. */

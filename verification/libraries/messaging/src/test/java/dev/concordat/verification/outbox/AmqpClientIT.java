@@ -47,7 +47,10 @@ class AmqpClientIT {
 
     @Test
     void sendsInAGlobalTransactionAreRejected() {
+        AmqpClient.SendSpec orders = amqp.to("orders");
         List<Runnable> sends = List.of(
+                () -> orders.body("placed").header("tenant", "a").send().join(),
+                () -> orders.message(new Message(new byte[1])).send().join(),
                 () -> amqp.to("orders").body("placed").send().join(),
                 () -> amqp.sendToDefault(new Message(new byte[1])).join(),
                 () -> amqp.send(org.apache.qpid.protonj2.client.Message.create("placed"))
