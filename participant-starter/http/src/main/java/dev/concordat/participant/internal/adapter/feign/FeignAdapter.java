@@ -73,7 +73,7 @@ public final class FeignAdapter {
         };
     }
 
-    /** Feign creates its default client only after it has applied the capabilities, so that one would not participate. */
+    /** From 13.13, Feign creates its default client after it has applied the capabilities, so that one would not participate. */
     @SuppressWarnings("deprecation") // The Feign of Spring Cloud 2025 lacks the replacements.
     private static AsyncClient<Object> defaultAsyncClient() {
         return new AsyncClient.Default<>(new Client.Default(null, null), Executors.newVirtualThreadPerTaskExecutor());
