@@ -72,6 +72,7 @@
         <module>boot/3.5</module>
         <module>boot/4.0</module>
         <module>boot/4.1</module>
+        <module>boot/4.2</module>
         <module>boot/containers-3.5</module>
         <module>boot/containers-4.2</module>
         <!-- The longest modules come first. -->

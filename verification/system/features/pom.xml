@@ -45,7 +45,14 @@
       <scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
-    <!-- The same for ServletResponsesIT. -->
+    <!-- The same for CallEndingsIT and ServletResponsesIT. -->
+    <dependency>
+      <groupId>dev.concordat</groupId>
+      <artifactId>concordat-verification-boot42</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency>
       <groupId>dev.concordat</groupId>
       <artifactId>concordat-verification-containers-boot35</artifactId>

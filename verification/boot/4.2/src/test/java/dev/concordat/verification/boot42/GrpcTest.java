@@ -1,6 +1,6 @@
-package dev.concordat.verification.boot41;
+package dev.concordat.verification.boot42;
 
-import static dev.concordat.verification.boot41.Stock.call;
+import static dev.concordat.verification.boot42.Stock.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;

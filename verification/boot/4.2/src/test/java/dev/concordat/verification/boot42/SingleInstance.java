@@ -1,4 +1,4 @@
-package dev.concordat.verification.boot41;
+package dev.concordat.verification.boot42;
 
 import dev.concordat.participant.internal.jdbc.datasource.JdbcHolderLocator;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;

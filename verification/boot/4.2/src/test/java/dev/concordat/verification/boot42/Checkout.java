@@ -1,4 +1,4 @@
-package dev.concordat.verification.boot41;
+package dev.concordat.verification.boot42;
 
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;

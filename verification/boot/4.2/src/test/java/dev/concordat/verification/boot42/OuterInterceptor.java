@@ -1,4 +1,4 @@
-package dev.concordat.verification.boot41;
+package dev.concordat.verification.boot42;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
