@@ -124,8 +124,8 @@ class LraClusterTest {
 
     @Test
     void idsUseTheForwardedHostAndAHungParticipantDelaysNoOtherLra() throws IOException {
-        RunningNode node =
-                startNode("node", "--server.request.header.forwarded.strategy=native", "--concordat.await-limit=1s");
+        RunningNode node = startNode(
+                "node", "--server.request.header.forwarded.strategy=web-server", "--concordat.await-limit=1s");
         assertThat(body(node.send(
                         "POST", API + "/start", "", "X-Forwarded-Host", "lra.example", "X-Forwarded-Proto", "https")))
                 .startsWith("https://lra.example/lra-coordinator/");
