@@ -419,6 +419,7 @@
                   <classifier>core</classifier>
                   <includes>
                     <include>**/*.class</include>
+                    <include>META-INF/services/org.apache.ratis.*</include>
                   </includes>
                 </configuration>
               </execution>
