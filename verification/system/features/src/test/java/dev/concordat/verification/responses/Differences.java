@@ -45,8 +45,9 @@ final class Differences {
             // On Undertow, reset() also clears the declared length: Undertow itself still cuts the body at that length.
             // A later writer can bring back the earlier content type.
             Differences::isAfterPartialReset,
-            // On Jetty, a declared length without a body fails after the call is kept: a handler declares 10 bytes and
-            // writes none. Jetty sends 500, as it does outside a transaction, but that does not undo the call.
+            // On Jetty, a declared length without a body fails after the callee has reported the call as kept: a
+            // handler declares 10 bytes and writes none, and Jetty sends 500, as it does outside a transaction. The
+            // caller then undoes the call, as CallEndingsIT checks with a proxy that turns a success into 500.
             Differences::isKeptDespiteMissingBody,
             // On Jetty, an emoji that the charset lacks becomes one ?: Jetty itself sends two in ISO-8859-1.
             Differences::isUnmappableEmoji);
