@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -132,7 +133,7 @@ class OutboxAutoConfiguration {
             ObjectProvider<HeldRows> rows,
             ObjectProvider<DataSource> dataSources,
             ObjectProvider<ObservationRegistry> observations,
-            ObjectProvider<ContextlessWork> contextless,
+            BeanFactory beans,
             OutboxProperties properties) {
         return new Outbox(
                 SingletonSupplier.of(() -> new HeldBranches(
@@ -141,7 +142,7 @@ class OutboxAutoConfiguration {
                         rows::getObject,
                         new ConversationMessages(stores.getObject(), dataSources)))::obtain,
                 SingletonSupplier.of(() -> observations.getIfUnique(() -> ObservationRegistry.NOOP))::obtain,
-                SingletonSupplier.of(() -> contextless.getIfAvailable(ContextlessWork::rejecting))::obtain,
+                ContextlessWork.lazilyFrom(beans),
                 properties.maxMessageSize().toBytes());
     }
 
@@ -171,15 +172,16 @@ class OutboxAutoConfiguration {
     static DirectSendPostProcessor concordatDirectSendPostProcessor(
             ConfigurableListableBeanFactory beans, Environment environment) {
         return new DirectSendPostProcessor(
-                new FinalBeans(beans, ExcludedBeansProperties.read(environment).excludedBeans()));
+                new FinalBeans(beans, ExcludedBeansProperties.read(environment).excludedBeans()),
+                ContextlessWork.lazilyFrom(beans));
     }
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.cloud.stream.binder.DefaultBinderFactory")
     static class StreamConfiguration {
         @Bean
-        static StreamBindings concordatStreamBindings() {
-            return new StreamBindings();
+        static StreamBindings concordatStreamBindings(BeanFactory beans) {
+            return new StreamBindings(ContextlessWork.lazilyFrom(beans));
         }
 
         @Bean

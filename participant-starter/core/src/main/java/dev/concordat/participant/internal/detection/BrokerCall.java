@@ -35,9 +35,15 @@ public record BrokerCall(String client, String site) {
             if (LIBRARIES.stream().noneMatch(type::startsWith) && !type.contains("$$SpringCGLIB")) {
                 return Optional.of(new BrokerCall(client, frame.toString()));
             }
-            client = ClassUtils.getShortName(type) + "." + frame.getMethodName();
+            // The name of a JDK proxy would tell the user nothing.
+            client = (type.contains(".$Proxy") ? "" : ClassUtils.getShortName(type) + ".") + frame.getMethodName();
         }
         return Optional.empty();
+    }
+
+    /** Whether the application has called a template's method that sends. */
+    public boolean isSend() {
+        return client.contains(".send") || client.contains("AndSend");
     }
 
     /** A JMS connection is also opened for reading, and by a transaction manager. */

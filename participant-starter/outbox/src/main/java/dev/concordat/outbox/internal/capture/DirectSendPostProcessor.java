@@ -2,9 +2,11 @@ package dev.concordat.outbox.internal.capture;
 
 import dev.concordat.participant.internal.support.FinalBeans;
 import dev.concordat.participant.internal.support.TransparentProxy;
+import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import java.lang.reflect.Modifier;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -13,7 +15,7 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.util.ClassUtils;
 
-/** Makes the beans through which messages can bypass the outbox reject a send inside a global transaction. */
+/** Makes the beans through which messages can bypass the outbox check their sends with {@link DirectSends}. */
 public final class DirectSendPostProcessor implements BeanPostProcessor {
 
     /** The methods to watch, by the name of their type, because all these libraries are optional. */
@@ -30,10 +32,12 @@ public final class DirectSendPostProcessor implements BeanPostProcessor {
 
     private final Map<Class<?>, Pattern> watchedTypes = new HashMap<>();
     private final FinalBeans finalBeans;
+    private final Supplier<ContextlessWork> contextless;
 
     /** Creates a post-processor for the libraries on the class path. */
-    public DirectSendPostProcessor(FinalBeans finalBeans) {
+    public DirectSendPostProcessor(FinalBeans finalBeans, Supplier<ContextlessWork> contextless) {
         this.finalBeans = finalBeans;
+        this.contextless = contextless;
         WATCHED.forEach((type, methods) -> {
             if (ClassUtils.isPresent(type, null)) {
                 watchedTypes.put(ClassUtils.resolveClassName(type, null), methods);
@@ -45,7 +49,8 @@ public final class DirectSendPostProcessor implements BeanPostProcessor {
     public Object postProcessAfterInitialization(Object bean, String name) {
         for (Map.Entry<Class<?>, Pattern> watched : watchedTypes.entrySet()) {
             if (watched.getKey().isInstance(bean) && !exposesFields(bean.getClass())) {
-                MethodInterceptor advice = rejectSends(watched.getKey(), watched.getValue(), new DirectSends(name));
+                MethodInterceptor advice =
+                        rejectSends(watched.getKey(), watched.getValue(), new DirectSends(name, contextless));
                 return AopUtils.isCglibProxy(bean) || TransparentProxy.canExtend(bean.getClass())
                         ? TemplatePostProcessor.proxy(bean, advice)
                         : finalBeans.advise(bean, name, advice, "its messages could be sent before the decision");
@@ -57,8 +62,13 @@ public final class DirectSendPostProcessor implements BeanPostProcessor {
     /** Also watches the steps of a fluent API, which an application may create before the transaction. */
     private static MethodInterceptor rejectSends(Class<?> client, Pattern methods, DirectSends sends) {
         return call -> {
-            if (methods.matcher(call.getMethod().getName()).matches()) {
-                sends.rejectInTransaction();
+            String method = call.getMethod().getName();
+            if (methods.matcher(method).matches()) {
+                if (method.startsWith("create")) {
+                    sends.checkConnection();
+                } else {
+                    sends.checkSend();
+                }
             }
             Object result = call.proceed();
             Class<?> step = call.getMethod().getReturnType();

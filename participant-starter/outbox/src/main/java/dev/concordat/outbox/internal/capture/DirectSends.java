@@ -2,21 +2,36 @@ package dev.concordat.outbox.internal.capture;
 
 import dev.concordat.participant.internal.detection.BrokerCall;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
+import java.util.function.Supplier;
 
-/** Rejects sends that bypass the outbox inside a global transaction. Thread-safe. */
+/** Rejects sends that bypass the outbox, in a global transaction or in a task that may have left one. Thread-safe. */
 public final class DirectSends {
 
     private final String bean;
+    private final Supplier<ContextlessWork> contextless;
 
     /** Creates the check for the bean that connects to the broker. */
-    public DirectSends(String bean) {
+    public DirectSends(String bean, Supplier<ContextlessWork> contextless) {
         this.bean = bean;
+        this.contextless = contextless;
     }
 
-    /** Throws an exception that names the method that the application has called, if the thread is in a global transaction. */
-    public void rejectInTransaction() {
+    /** Checks a send. The exception names the application's call. */
+    public void checkSend() {
         if (BranchScope.current().isPresent()) {
             BrokerCall.find().ifPresent(call -> reject(call.client(), call.site()));
+        } else {
+            contextless.get().check("a message");
+        }
+    }
+
+    /** Checks a new connection. A task without a context may open one, unless it is known to send: consumers often run on JDK pools. */
+    void checkConnection() {
+        if (BranchScope.current().isPresent()
+                || (contextless.get().isDetected()
+                        && BrokerCall.find().filter(BrokerCall::isSend).isPresent())) {
+            checkSend();
         }
     }
 

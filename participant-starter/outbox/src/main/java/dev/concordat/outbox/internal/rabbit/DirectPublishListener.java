@@ -18,20 +18,20 @@ final class DirectPublishListener implements TrafficListener {
         this.sends = sends;
     }
 
-    static void install(AbstractConnectionFactory factory, String bean) {
+    static void install(AbstractConnectionFactory factory, DirectSends sends) {
         // A mock has no client.
         Optional.ofNullable(factory.getRabbitConnectionFactory())
                 .ifPresent(client -> client.setTrafficListener(new DirectPublishListener(
                         RabbitMember.LISTENER.get(client) instanceof TrafficListener existing
                                 ? existing
                                 : TrafficListener.NO_OP,
-                        new DirectSends(bean))));
+                        sends)));
     }
 
     @Override
     public void write(Command command) {
         if (command.getMethod() instanceof AMQP.Basic.Publish) {
-            sends.rejectInTransaction();
+            sends.checkSend();
         }
         next.write(command);
     }

@@ -1,8 +1,10 @@
 package dev.concordat.outbox.internal.rabbit;
 
 import dev.concordat.outbox.internal.Channels;
+import dev.concordat.outbox.internal.capture.DirectSends;
 import dev.concordat.outbox.internal.capture.Outbox;
 import dev.concordat.outbox.internal.capture.TemplatePostProcessor;
+import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import org.springframework.amqp.rabbit.AsyncRabbitTemplate;
 import org.springframework.amqp.rabbit.connection.AbstractConnectionFactory;
 import org.springframework.amqp.rabbit.core.RabbitTemplate;
@@ -28,7 +30,7 @@ public final class RabbitPostProcessor extends TemplatePostProcessor<RabbitTempl
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof AbstractConnectionFactory factory) {
-            DirectPublishListener.install(factory, name);
+            DirectPublishListener.install(factory, new DirectSends(name, ContextlessWork.lazilyFrom(beans)));
         }
         return bean instanceof AsyncRabbitTemplate async
                 ? rejectRequests(async)

@@ -3,6 +3,8 @@ package dev.concordat.outbox.internal.stream;
 import dev.concordat.outbox.internal.capture.Outbox;
 import dev.concordat.outbox.internal.capture.TemplatePostProcessor;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
+import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -23,6 +25,13 @@ public final class StreamBindings implements BeanPostProcessor {
 
     /** A binding that is retried later, on another thread, is not known to be captured. It is trusted if all others are. */
     private volatile boolean anyBypasses;
+
+    private final Supplier<ContextlessWork> contextless;
+
+    /** Creates the post-processor. */
+    public StreamBindings(Supplier<ContextlessWork> contextless) {
+        this.contextless = contextless;
+    }
 
     void onCaptured() {
         captured.set(true);
@@ -54,12 +63,16 @@ public final class StreamBindings implements BeanPostProcessor {
 
         @Override
         public Message<?> preSend(Message<?> message, MessageChannel channel) {
-            if (anyBypasses && BranchScope.current().isPresent()) {
+            if (!anyBypasses) {
+                return message;
+            }
+            if (BranchScope.current().isPresent()) {
                 throw Outbox.refusal(
                         "the send to " + channel + " is rejected, because it would bypass the outbox. Use the"
                                 + " Kafka or RabbitMQ (AMQP) binder without StreamBridge.setAsync, or give up atomicity by sending"
                                 + " in another bean's method with @GlobalTransactional(propagation = NOT_SUPPORTED)");
             }
+            contextless.get().check("a message");
             return message;
         }
     }

@@ -6,10 +6,12 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.verifyNoInteractions;
 import static org.mockito.Mockito.when;
 
+import dev.concordat.participant.StrayThreadException;
 import dev.concordat.test.ConcordatTest;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.amqp.client.AmqpClient;
@@ -59,6 +61,27 @@ class AmqpClientIT {
         assertThat(sends)
                 .allSatisfy(send -> assertThatThrownBy(() -> work.global(send))
                         .hasMessageContainingAll("'amqpClient'", "would bypass the outbox"));
+        verifyNoInteractions(broker);
+    }
+
+    @Test
+    void rejectionNamesTheMethodAndItsCaller() {
+        assertThatThrownBy(() -> work.global(
+                        () -> amqp.to("orders").body("placed").send().join()))
+                .hasMessageContaining("send on 'amqpClient' at " + getClass().getName())
+                .hasMessageNotContaining("Proxy");
+    }
+
+    @Test
+    void sendsOnThreadsWithoutTheContextAreRejected() {
+        Runnable send = () -> amqp.to("orders").body("placed").send().join();
+
+        assertThatThrownBy(
+                        () -> work.global(() -> CompletableFuture.runAsync(send).join()))
+                .hasMessageContaining("Rejected a message at");
+        assertThatThrownBy(() -> work.global(() -> CompletableFuture.runAsync(send, task -> new Thread(task).start())
+                        .join()))
+                .hasRootCauseInstanceOf(StrayThreadException.class);
         verifyNoInteractions(broker);
     }
 

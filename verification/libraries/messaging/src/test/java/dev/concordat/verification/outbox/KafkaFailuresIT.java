@@ -8,6 +8,7 @@ import dev.concordat.verification.support.Ports;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -119,6 +120,10 @@ class KafkaFailuresIT extends BrokerCases {
             assertThatThrownBy(() -> work.both(() -> assertThat(producer.send(new ProducerRecord<>(name, "direct")))
                             .isNotNull()))
                     .hasMessageContainingAll("KafkaProducer.send", "bypass the outbox");
+            assertThatThrownBy(CompletableFuture.runAsync(
+                            () -> assertThat(producer.send(new ProducerRecord<>(name, "direct")))
+                                    .isNotNull())::join)
+                    .hasMessageContaining("Rejected a message at");
         }
     }
 

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
@@ -250,6 +251,10 @@ class RabbitDirectSendIT extends BrokerCases {
         assertThatThrownBy(() ->
                         work.both(() -> async.convertSendAndReceive("request").cancel(true)))
                 .hasStackTraceContaining("AsyncRabbitTemplate.convertSendAndReceive on");
+        assertThatThrownBy(
+                        CompletableFuture.runAsync(() -> new RabbitTemplate(factory).convertAndSend(name, "direct"))
+                                ::join)
+                .hasStackTraceContaining("Rejected a message at");
         async.stop();
 
         assertThat(bodies(name)).isEmpty();

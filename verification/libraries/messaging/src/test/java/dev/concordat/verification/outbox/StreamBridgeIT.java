@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -89,7 +90,7 @@ class StreamBridgeIT {
     }
 
     @Test
-    void rejectsAsynchronousSendsOnlyInATransaction() {
+    void rejectsAsynchronousSendsOnlyIfTheyMayBelongToATransaction() {
         String topic = Kafka.newTopic();
         try (ConfigurableApplicationContext service = start(
                 topic,
@@ -103,6 +104,8 @@ class StreamBridgeIT {
                 assertThatThrownBy(() -> service.getBean(Shop.Work.class).both(() -> bridge.send(topic, message)))
                         .hasStackTraceContaining("would bypass the outbox");
             }
+            assertThatThrownBy(CompletableFuture.supplyAsync(() -> bridge.send(topic, "without a context"))::join)
+                    .hasStackTraceContaining("Rejected a message at");
             bridge.send(topic, "outside");
 
             assertThat(BrokerCases.eventually().until(() -> Kafka.values(topic), values -> !values.isEmpty()))

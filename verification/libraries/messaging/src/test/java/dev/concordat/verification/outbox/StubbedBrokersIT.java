@@ -23,6 +23,8 @@ import jakarta.jms.CompletionListener;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.Session;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
@@ -197,6 +199,19 @@ class StubbedBrokersIT {
         assertRejected(
                 "Declare the manager as a bean",
                 () -> untracked.executeWithoutResult(status -> jms.convertAndSend("queue", "1")));
+    }
+
+    @Test
+    void taskWithoutAContextMayConnectToJmsButNotSend(@Autowired AutowireCapableBeanFactory beans) throws Exception {
+        ConnectionFactory broker = mock(ConnectionFactory.class, RETURNS_MOCKS);
+        ConnectionFactory bean =
+                (ConnectionFactory) beans.initializeBean(new SingleConnectionFactory(broker), "pooled");
+
+        try (ExecutorService pool = Executors.newSingleThreadExecutor()) {
+            assertThatThrownBy(pool.submit(() -> new JmsTemplate(bean).convertAndSend("queue", "1"))::get)
+                    .hasMessageContaining("Rejected a message at");
+            assertThat(pool.submit(() -> bean.createConnection()).get()).isNotNull();
+        }
     }
 
     private void assertRejected(String reason, Runnable send) {

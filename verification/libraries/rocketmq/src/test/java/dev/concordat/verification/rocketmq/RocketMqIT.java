@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.client.exception.MQClientException;
@@ -274,6 +275,9 @@ class RocketMqIT {
                 () -> producer.send(raw, new MessageQueue("orders", BrokerMain.NAME, 0)), "Send with a hash key");
         assertRejected(
                 () -> context.getBean(DefaultMQProducer.class).send(raw), "Send through a RocketMQTemplate bean");
+        assertThatThrownBy(ForkJoinPool.commonPool()
+                        .submit(() -> context.getBean(DefaultMQProducer.class).send(raw))::join)
+                .hasStackTraceContaining("Rejected a message at");
 
         rocketMQTemplate.sendMessageInTransaction("orders", message("outside"), "");
         assertThat(Broker.bodies(receive(1))).containsExactly("outside");

@@ -11,10 +11,13 @@ import dev.concordat.participant.internal.transaction.context.OpenScopes;
 import dev.concordat.participant.internal.transaction.context.ThreadBinding;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Handles the writes and calls of tasks that were submitted without a transaction context, and so may have left a global
@@ -51,6 +54,12 @@ public final class ContextlessWork {
     /** Returns an instance with the default settings. */
     public static ContextlessWork rejecting() {
         return new ContextlessWork(Mode.REJECT, true, new CallSites(List.of()));
+    }
+
+    /** Looks the bean up on first use, so that post-processors need not depend on it. */
+    public static Supplier<ContextlessWork> lazilyFrom(BeanFactory beans) {
+        return SingletonSupplier.of(
+                () -> beans.getBeanProvider(ContextlessWork.class).getIfAvailable(ContextlessWork::rejecting))::obtain;
     }
 
     public CallSites callSites() {

@@ -1,13 +1,15 @@
 package dev.concordat.participant.internal.adapter.rocketmq;
 
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import dev.concordat.participant.internal.transaction.guard.Guards;
+import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 
-/** Rejects a send of a global transaction that bypasses the outbox. */
-record DirectSendCheck(String bean) implements MethodInterceptor {
+/** Rejects a send that bypasses the outbox, in a global transaction or in a task that may have left one. */
+record DirectSendCheck(String bean, Supplier<ContextlessWork> contextless) implements MethodInterceptor {
 
     @Override
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
@@ -19,6 +21,7 @@ record DirectSendCheck(String bean) implements MethodInterceptor {
                             + "' is rejected, because it would bypass the outbox. Send through a RocketMQTemplate bean, or give up"
                             + " atomicity by sending in another bean's method with @GlobalTransactional(propagation = NOT_SUPPORTED)");
         }
+        contextless.get().check("a message");
         return call.proceed();
     }
 }

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.adapter.rocketmq;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.participant.internal.support.TransparentProxy;
 import dev.concordat.participant.internal.transaction.context.UndeclaredExceptions;
+import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -95,7 +96,7 @@ public final class RocketMqPostProcessor implements BeanPostProcessor, PriorityO
 
     private Object withCheck(Object producer, String name) {
         if (TransparentProxy.canExtend(ClassUtils.getUserClass(producer))) {
-            return ProducerProxy.create(producer, new DirectSendCheck(name));
+            return ProducerProxy.create(producer, new DirectSendCheck(name, ContextlessWork.lazilyFrom(beans)));
         }
         throw new InvalidSettingException(
                 "The RocketMQ producer '" + name + "' would publish even if a global transaction aborts, because "
