@@ -121,6 +121,12 @@ final class DeliveryPlan {
         TargetQueue queue = queues.get(callTarget);
         if (queue != null) {
             queue.instanceSelector.recordSuccess(address);
+            // This includes the branches in flight, whose call to a dead instance is about to fail.
+            for (PendingDelivery pendingDelivery : branches.values()) {
+                if (pendingDelivery.queue == queue) {
+                    pendingDelivery.failures = 0;
+                }
+            }
             queue.retryAllNow(now);
             reschedule(queue, now);
         }

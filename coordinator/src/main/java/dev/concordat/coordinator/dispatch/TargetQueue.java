@@ -248,19 +248,15 @@ final class TargetQueue {
         }
     }
 
-    /** Makes all branches due and resets their back-off. */
+    /** Makes all waiting branches due. */
     void retryAllNow(long now) {
         blockedUntil = 0;
         // Reinsert only the branches that are not due. Re-sorting a million due ones would block all delivery for
         // seconds.
-        List<PendingDelivery> notDue = new ArrayList<>();
-        for (PendingDelivery pendingDelivery : waiting) {
-            pendingDelivery.failures = 0;
-            if (pendingDelivery.dueAt > now) {
-                notDue.add(pendingDelivery);
-            }
-        }
-        notDue.forEach(pendingDelivery -> scheduleAt(pendingDelivery, now));
+        waiting.stream()
+                .filter(pendingDelivery -> pendingDelivery.dueAt > now)
+                .toList()
+                .forEach(pendingDelivery -> scheduleAt(pendingDelivery, now));
     }
 
     void allowProbe() {

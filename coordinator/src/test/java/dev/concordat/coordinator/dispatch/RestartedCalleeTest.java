@@ -57,6 +57,19 @@ class RestartedCalleeTest {
     }
 
     @Test
+    void commitThatIsProbingTheDeadInstanceDoesNotKeepItsBackOff() {
+        failUntilOpen();
+        core.now += CircuitSettings.DEFAULT.firstWait().toMillis() + 1;
+        DeliveryCall probe = calls().getFirst();
+
+        start("new", RESTARTED);
+        plan.onCallCompleted(probe, REFUSED, core.now);
+        core.now += DispatchSettings.DEFAULT.firstBackOff().toMillis();
+
+        assertThat(calls()).extracting(DeliveryCall::address).containsExactly(RESTARTED);
+    }
+
+    @Test
     void newCommitDoesNotWaitForACircuitThatVotesOpened() {
         for (int i = 0; i < CircuitSettings.DEFAULT.minimumCalls(); i++) {
             circuits.recordFailure(new CallTarget(BANK, null));
