@@ -42,17 +42,10 @@ class PlainJarIT {
 
     @Test
     void runsWithTlsHistoryAndZooKeeper() throws Exception {
-        InstanceSpec loopback = new InstanceSpec(
-                null,
-                Ports.free(),
-                -1,
-                -1,
-                true,
-                -1,
-                -1,
-                -1,
-                Map.of("clientPortAddress", "127.0.0.1", "admin.enableServer", "false"),
-                "127.0.0.1");
+        ca.issue("n1", "n1").write(directory, "n1");
+        Files.writeString(directory.resolve("ca.pem"), ca.pem());
+        InstanceSpec loopback =
+                new InstanceSpec(null, Ports.free(), -1, -1, true, -1, -1, -1, zooKeeperSettings(), "127.0.0.1");
         Http http = new Http(Workspace.LIMIT, TlsIdentity.anonymousSslContext(ca));
         try (TestingServer zooKeeper = new TestingServer(loopback, true);
                 CuratorFramework registry =
@@ -81,22 +74,29 @@ class PlainJarIT {
         }
     }
 
-    private CoordinatorNode node(String zooKeeper) throws IOException {
+    private Map<String, Object> zooKeeperSettings() throws IOException {
+        Path identity = Files.writeString(
+                directory.resolve("server.pem"),
+                Files.readString(directory.resolve("n1.key")) + Files.readString(directory.resolve("n1.crt")));
+        return ZooKeeperIT.tlsSettings(
+                identity.toString(), directory.resolve("ca.pem").toString());
+    }
+
+    private CoordinatorNode node(String zooKeeper) {
         Database history = PostgresServer.shared().createDatabase();
-        ca.issue("n1", "n1").write(directory, "n1");
         return CoordinatorNode.single("plain-jar", directory.resolve("node/data"))
                 .withHttps("node")
                 .with(
                         "--spring.ssl.bundle.pem.node.keystore.certificate=" + directory.resolve("n1.crt"),
                         "--spring.ssl.bundle.pem.node.keystore.private-key=" + directory.resolve("n1.key"),
-                        "--spring.ssl.bundle.pem.node.truststore.certificate="
-                                + Files.writeString(directory.resolve("ca.crt"), ca.pem()),
+                        "--spring.ssl.bundle.pem.node.truststore.certificate=" + directory.resolve("ca.pem"),
                         "--concordat.node-id=n1",
                         "--concordat.raft.ssl-bundle=node",
                         "--concordat.history.url=" + history.url(),
                         "--concordat.history.username=" + history.user(),
                         "--concordat.history.password=" + history.password(),
                         "--concordat.discovery.type=zookeeper",
+                        "--concordat.discovery.ssl-bundle=node",
                         "--concordat.discovery.endpoints=" + zooKeeper);
     }
 }

@@ -29,7 +29,25 @@ class ZooKeeperIT extends RegistryContract {
                 .isInstanceOf(KeeperException.NoAuthException.class);
     }
 
-    /** One port serves TLS to the coordinators and plain connections to the services. */
+    /** Returns the settings of a server whose port serves TLS to the coordinators, and plain connections to other clients. */
+    static Map<String, Object> tlsSettings(String keyStore, String trustStore) {
+        return Map.of(
+                "clientPortAddress",
+                "127.0.0.1",
+                "admin.enableServer",
+                "false",
+                "serverCnxnFactory",
+                "org.apache.zookeeper.server.NettyServerCnxnFactory",
+                "authProvider.x509",
+                "org.apache.zookeeper.server.auth.X509AuthenticationProvider",
+                "client.portUnification",
+                "true",
+                "ssl.keyStore.location",
+                keyStore,
+                "ssl.trustStore.location",
+                trustStore);
+    }
+
     private static final class Server implements Registry {
 
         private final Workspace workspace;
@@ -43,21 +61,7 @@ class ZooKeeperIT extends RegistryContract {
 
         @Override
         public void start() throws Exception {
-            Map<String, Object> settings = Map.of(
-                    "clientPortAddress",
-                    "127.0.0.1",
-                    "admin.enableServer",
-                    "false",
-                    "serverCnxnFactory",
-                    "org.apache.zookeeper.server.NettyServerCnxnFactory",
-                    "authProvider.x509",
-                    "org.apache.zookeeper.server.auth.X509AuthenticationProvider",
-                    "client.portUnification",
-                    "true",
-                    "ssl.keyStore.location",
-                    workspace.file("server.pem"),
-                    "ssl.trustStore.location",
-                    workspace.file("ca.pem"));
+            Map<String, Object> settings = tlsSettings(workspace.file("server.pem"), workspace.file("ca.pem"));
             server = new TestingServer(
                     new InstanceSpec(workspace.newDirectory().toFile(), port, -1, -1, true, -1, -1, -1, settings),
                     true);
