@@ -40,7 +40,10 @@ public class ProblemAdvice extends ResponseEntityExceptionHandler {
                 new Problem(status, "method-not-allowed", "Method not allowed", "Use a method of the Allow header.");
             case UNSUPPORTED_MEDIA_TYPE ->
                 new Problem(status, "unsupported-media-type", "Unsupported media type", "Send application/json.");
-            default -> new Problem(status, "request-failed", status.getReasonPhrase(), "Correct the request.");
+            default -> {
+                String remedy = status.is5xxServerError() ? "See the service's log." : "Correct the request.";
+                yield new Problem(status, "request-failed", status.getReasonPhrase(), remedy);
+            }
         };
     }
 }
