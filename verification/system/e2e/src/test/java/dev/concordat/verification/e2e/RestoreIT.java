@@ -109,15 +109,18 @@ class RestoreIT {
         await().atMost(Sample.LIMIT)
                 .untilAsserted(() -> assertThat(stack.ledgers().prepared())
                         .noneMatch(gid -> transaction(gid).createdAt().isAfter(back)));
-        assertLostTransactionsListed(stack);
+        assertLostTransactionsListed(stack, back);
     }
 
     /**
      * Checks that the command lists each lost transaction with the SQL that completes it. Some always exist, because
      * transactions began while no coordinator could decide.
      */
-    private static void assertLostTransactionsListed(Stack stack) {
-        List<String> prepared = stack.ledgers().prepared();
+    private static void assertLostTransactionsListed(Stack stack, Instant back) {
+        // The clients' last transfers may still be running.
+        List<String> prepared = stack.ledgers().prepared().stream()
+                .filter(gid -> !transaction(gid).createdAt().isAfter(back))
+                .toList();
         var lost = AuditCommand.of(stack).lost("concordat");
 
         assertThat(prepared).isNotEmpty();
