@@ -2,6 +2,7 @@ package dev.concordat.outbox.internal.stream;
 
 import dev.concordat.outbox.internal.capture.Outbox;
 import dev.concordat.outbox.internal.capture.TemplatePostProcessor;
+import dev.concordat.participant.internal.detection.Callers;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import java.util.function.Supplier;
@@ -15,8 +16,8 @@ import org.springframework.messaging.support.ChannelInterceptor;
 import org.springframework.messaging.support.InterceptableChannel;
 
 /**
- * Rejects the sends of a global transaction to the output bindings whose messages the outbox cannot store. Those bindings keep
- * working outside global transactions. Thread-safe.
+ * Rejects the sends of a global transaction to the output bindings whose messages the outbox cannot store, and a bridge's sends in
+ * a task without a context. All other sends work. Thread-safe.
  */
 public final class StreamBindings implements BeanPostProcessor {
 
@@ -72,7 +73,10 @@ public final class StreamBindings implements BeanPostProcessor {
                                 + " Kafka or RabbitMQ (AMQP) binder without StreamBridge.setAsync, or give up atomicity by sending"
                                 + " in another bean's method with @GlobalTransactional(propagation = NOT_SUPPORTED)");
             }
-            contextless.get().check("a message");
+            // A function's output is sent on its binder's thread, which may belong to a JDK pool.
+            if (contextless.get().isDetected() && Callers.isStreamBridge()) {
+                contextless.get().check("a message");
+            }
             return message;
         }
     }
