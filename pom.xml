@@ -70,6 +70,8 @@
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <skipTests>false</skipTests>
     <skip.unit.tests>${skipTests}</skip.unit.tests>
+    <!-- Failsafe ignores skipTests. -->
+    <skipITs>${skipTests}</skipITs>
 
     <agroal.version>3.3</agroal.version>
     <archunit.version>1.5.1</archunit.version>

@@ -21,6 +21,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <skipTests>false</skipTests>
     <skip.unit.tests>${skipTests}</skip.unit.tests>
+    <!-- Failsafe ignores skipTests. -->
+    <skipITs>${skipTests}</skipITs>
     <unit.excluded>slow,campaign</unit.excluded>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>
