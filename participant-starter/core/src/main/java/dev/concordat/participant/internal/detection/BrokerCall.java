@@ -41,11 +41,6 @@ public record BrokerCall(String client, String site) {
         return Optional.empty();
     }
 
-    /** Whether the application has called a template's method that sends. */
-    public boolean isSend() {
-        return client.contains(".send") || client.contains("AndSend");
-    }
-
     /** A JMS connection is also opened for reading, and by a transaction manager. */
     private static boolean sendsNothing(String method) {
         return method.startsWith("receive") || method.startsWith("browse") || method.equals("doBegin");

@@ -26,12 +26,12 @@ public final class DirectSends {
         }
     }
 
-    /** Checks a new connection. A task without a context may open one, unless it is known to send: consumers often run on JDK pools. */
+    /** Checks a new JMS connection, whose later sends cannot be observed. */
     void checkConnection() {
-        if (BranchScope.current().isPresent()
-                || (contextless.get().isDetected()
-                        && BrokerCall.find().filter(BrokerCall::isSend).isPresent())) {
+        if (BranchScope.current().isPresent()) {
             checkSend();
+        } else if (contextless.get().isDetected() && BrokerCall.find().isPresent()) {
+            contextless.get().check("a JMS connection");
         }
     }
 

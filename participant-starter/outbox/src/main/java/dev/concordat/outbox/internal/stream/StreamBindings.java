@@ -2,7 +2,6 @@ package dev.concordat.outbox.internal.stream;
 
 import dev.concordat.outbox.internal.capture.Outbox;
 import dev.concordat.outbox.internal.capture.TemplatePostProcessor;
-import dev.concordat.participant.internal.detection.Callers;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import java.util.function.Supplier;
@@ -16,8 +15,8 @@ import org.springframework.messaging.support.ChannelInterceptor;
 import org.springframework.messaging.support.InterceptableChannel;
 
 /**
- * Rejects the sends of a global transaction to the output bindings whose messages the outbox cannot store, and a bridge's sends in
- * a task without a context. All other sends work. Thread-safe.
+ * Rejects the sends of a global transaction to the output bindings whose messages the outbox cannot store, and those of a task
+ * without a context. All other sends work. Thread-safe.
  */
 public final class StreamBindings implements BeanPostProcessor {
 
@@ -26,6 +25,9 @@ public final class StreamBindings implements BeanPostProcessor {
 
     /** A binding that is retried later, on another thread, is not known to be captured. It is trusted if all others are. */
     private volatile boolean anyBypasses;
+
+    /** How many input bindings are passing a message to their functions on this thread. */
+    private final ThreadLocal<Integer> deliveries = ThreadLocal.withInitial(() -> 0);
 
     private final Supplier<ContextlessWork> contextless;
 
@@ -48,8 +50,11 @@ public final class StreamBindings implements BeanPostProcessor {
     }
 
     private @Nullable Object intercept(MethodInvocation call) throws Throwable {
-        if (!call.getMethod().getName().equals("bindProducer")
-                || !(call.getArguments()[0] instanceof InterceptableChannel output)) {
+        String method = call.getMethod().getName();
+        if (method.equals("bindConsumer") && call.getArguments()[0] instanceof InterceptableChannel input) {
+            input.addInterceptor(0, new DeliveryCounter());
+        }
+        if (!method.equals("bindProducer") || !(call.getArguments()[0] instanceof InterceptableChannel output)) {
             return call.proceed();
         }
         captured.remove();
@@ -58,6 +63,21 @@ public final class StreamBindings implements BeanPostProcessor {
             output.addInterceptor(0, new Rejection());
         }
         return binding;
+    }
+
+    private final class DeliveryCounter implements ChannelInterceptor {
+
+        @Override
+        public Message<?> preSend(Message<?> message, MessageChannel channel) {
+            deliveries.set(deliveries.get() + 1);
+            return message;
+        }
+
+        @Override
+        public void afterSendCompletion(
+                Message<?> message, MessageChannel channel, boolean sent, @Nullable Exception failure) {
+            deliveries.set(deliveries.get() - 1);
+        }
     }
 
     private final class Rejection implements ChannelInterceptor {
@@ -74,7 +94,7 @@ public final class StreamBindings implements BeanPostProcessor {
                                 + " in another bean's method with @GlobalTransactional(propagation = NOT_SUPPORTED)");
             }
             // A function's output is sent on its binder's thread, which may belong to a JDK pool.
-            if (contextless.get().isDetected() && Callers.isStreamBridge()) {
+            if (deliveries.get() == 0) {
                 contextless.get().check("a message");
             }
             return message;

@@ -11,6 +11,7 @@ import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.
 import dev.concordat.outbox.OutboxHeaders;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.test.CallerTransaction;
 import dev.concordat.test.ConcordatTest;
 import dev.concordat.test.ConcordatTester;
@@ -20,9 +21,11 @@ import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.PostgresServer;
 import dev.concordat.verification.support.Threads;
 import jakarta.jms.CompletionListener;
+import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.Session;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -202,15 +205,20 @@ class StubbedBrokersIT {
     }
 
     @Test
-    void taskWithoutAContextMayConnectToJmsButNotSend(@Autowired AutowireCapableBeanFactory beans) throws Exception {
+    void taskWithoutAContextMustOptOutToConnectToJms(@Autowired AutowireCapableBeanFactory beans) throws Exception {
         ConnectionFactory broker = mock(ConnectionFactory.class, RETURNS_MOCKS);
         ConnectionFactory bean =
                 (ConnectionFactory) beans.initializeBean(new SingleConnectionFactory(broker), "pooled");
 
         try (ExecutorService pool = Executors.newSingleThreadExecutor()) {
             assertThatThrownBy(pool.submit(() -> new JmsTemplate(bean).convertAndSend("queue", "1"))::get)
-                    .hasMessageContaining("Rejected a message at");
-            assertThat(pool.submit(() -> bean.createConnection()).get()).isNotNull();
+                    .hasMessageContaining("Rejected a JMS connection at");
+            Callable<Connection> connect = () -> bean.createConnection();
+            assertThatThrownBy(pool.submit(connect)::get).hasMessageContaining("Rejected a JMS connection at");
+            assertThat(pool.submit(GlobalTransactionContext.outside(connect)).get())
+                    .isNotNull();
+            assertThat(pool.submit(() -> new JmsTemplate(bean).receive("queue")).get())
+                    .isNotNull();
         }
     }
 
