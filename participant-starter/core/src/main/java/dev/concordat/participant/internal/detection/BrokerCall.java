@@ -1,7 +1,9 @@
 package dev.concordat.participant.internal.detection;
 
+import java.lang.StackWalker.StackFrame;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -24,10 +26,13 @@ public record BrokerCall(String client, String site) {
             "dev.concordat.outbox.",
             "dev.concordat.participant.internal.support.");
 
+    /** A method reference leaves only a hidden frame of the class that declares it. */
+    private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.SHOW_HIDDEN_FRAMES);
+
     /** Returns the current thread's call; empty if the application makes none, or one that cannot send. */
     public static Optional<BrokerCall> find() {
         String client = "";
-        for (StackTraceElement frame : Thread.currentThread().getStackTrace()) {
+        for (StackFrame frame : STACK.walk(Stream::toList)) {
             String type = frame.getClassName();
             if (type.startsWith("org.springframework.jms.") && sendsNothing(frame.getMethodName())) {
                 break;

@@ -22,7 +22,7 @@ public final class DirectSends {
         if (BranchScope.current().isPresent()) {
             BrokerCall.find().ifPresent(call -> reject(call.client(), call.site()));
         } else {
-            contextless.get().check("a message");
+            contextless.get().checkDirectSend("a message");
         }
     }
 
@@ -31,7 +31,7 @@ public final class DirectSends {
         if (BranchScope.current().isPresent()) {
             checkSend();
         } else if (contextless.get().isDetected() && BrokerCall.find().isPresent()) {
-            contextless.get().check("a JMS connection");
+            contextless.get().checkDirectSend("a JMS connection");
         }
     }
 

@@ -95,7 +95,7 @@ public final class StreamBindings implements BeanPostProcessor {
             }
             // A function's output is sent on its binder's thread, which may belong to a JDK pool.
             if (deliveries.get() == 0) {
-                contextless.get().check("a message");
+                contextless.get().checkDirectSend("a message");
             }
             return message;
         }

@@ -214,7 +214,10 @@ class StubbedBrokersIT {
             assertThatThrownBy(pool.submit(() -> new JmsTemplate(bean).convertAndSend("queue", "1"))::get)
                     .hasMessageContaining("Rejected a JMS connection at");
             Callable<Connection> connect = () -> bean.createConnection();
-            assertThatThrownBy(pool.submit(connect)::get).hasMessageContaining("Rejected a JMS connection at");
+            assertThatThrownBy(pool.submit(connect)::get)
+                    .hasMessageContainingAll("Rejected a JMS connection at", "Send through a template bean");
+            Callable<Connection> reference = bean::createConnection;
+            assertThatThrownBy(pool.submit(reference)::get).hasMessageContaining("Rejected a JMS connection at");
             assertThat(pool.submit(GlobalTransactionContext.outside(connect)).get())
                     .isNotNull();
             assertThat(pool.submit(() -> new JmsTemplate(bean).receive("queue")).get())

@@ -38,6 +38,11 @@ public final class ContextlessWork {
             "Submit the task with GlobalTransactionContext.wrap(...) or to a Spring executor"
                     + " bean, so that it joins its caller's transaction, or opt out by wrapping the task in GlobalTransactionContext.outside(...)";
 
+    /** Joining the transaction would not be enough, because it rejects these sends too. */
+    private static final String DIRECT_SEND_REMEDY =
+            "Send through a template bean in a task that is submitted with GlobalTransactionContext.wrap(...),"
+                    + " or opt out by wrapping the task in GlobalTransactionContext.outside(...)";
+
     private final Mode mode;
     private final boolean reactorPropagates;
     private final CallSites sites;
@@ -91,9 +96,18 @@ public final class ContextlessWork {
 
     /** Checks work that is about to run without a scope; {@code work} describes it, such as "a write". */
     public void check(String work) {
+        check(work, REMEDY);
+    }
+
+    /** Like {@link #check(String)}, for a use of a broker that bypasses the outbox. */
+    public void checkDirectSend(String work) {
+        check(work, DIRECT_SEND_REMEDY);
+    }
+
+    private void check(String work, String remedy) {
         Guards.WRITES.rejectStrayThread();
         if (isDetected()) {
-            report(work, null);
+            report(work, remedy, null);
         }
     }
 
@@ -124,16 +138,20 @@ public final class ContextlessWork {
 
     /** Logs the call site once, and throws if the work is rejected. That exception may end in a future that is never read. */
     public void report(String work, @Nullable Throwable cause) {
+        report(work, REMEDY, cause);
+    }
+
+    private void report(String work, String remedy, @Nullable Throwable cause) {
         count.increment();
         String site = sites.find();
         String thread = Thread.currentThread().getName();
         if (warned.tryAcquire(site)) {
-            warn(work, site, thread);
+            warn(work, remedy, site, thread);
         }
         if (rejects()) {
             IllegalTransactionStateException rejected = new IllegalTransactionStateException(
                     "Rejected " + work + " at " + site + ", because thread '" + thread
-                            + "' runs a task without a transaction context, which an abort could not undo. " + REMEDY
+                            + "' runs a task without a transaction context, which an abort could not undo. " + remedy
                             + ". If you cannot change the task, concordat.threads.contextless-work=warn allows and logs"
                             + " all such work in this service");
             if (cause != null) {
@@ -143,7 +161,7 @@ public final class ContextlessWork {
         }
     }
 
-    private void warn(String work, String site, String thread) {
+    private void warn(String work, String remedy, String site, String thread) {
         if (rejects()) {
             LOG.warn(
                     "Rejected the work of a task that has no transaction context, work={}, at={}, thread={}",
@@ -153,8 +171,9 @@ public final class ContextlessWork {
         } else {
             LOG.warn(
                     "A task without a transaction context ran while a global transaction was open. If that"
-                            + " transaction submitted it, its work is not atomic. " + REMEDY
+                            + " transaction submitted it, its work is not atomic. {}"
                             + ". Only concordat.threads.contextless-work=warn allows it, work={}, at={}, thread={}",
+                    remedy,
                     work,
                     site,
                     thread);

@@ -21,7 +21,7 @@ record DirectSendCheck(String bean, Supplier<ContextlessWork> contextless) imple
                             + "' is rejected, because it would bypass the outbox. Send through a RocketMQTemplate bean, or give up"
                             + " atomicity by sending in another bean's method with @GlobalTransactional(propagation = NOT_SUPPORTED)");
         }
-        contextless.get().check("a message");
+        contextless.get().checkDirectSend("a message");
         return call.proceed();
     }
 }
