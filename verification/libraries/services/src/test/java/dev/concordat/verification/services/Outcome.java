@@ -4,6 +4,7 @@ import dev.concordat.participant.GlobalTransactionAbortedException;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.springframework.web.reactive.function.client.WebClientResponseException;
 
 /** What the sender of a request has received: a response or a failure. */
 record Outcome(String response, Throwable failure) {
@@ -19,7 +20,14 @@ record Outcome(String response, Throwable failure) {
     /** Whether the failure or one of its causes has this type, and this text in its message. */
     boolean threw(Class<? extends Throwable> type, String text) {
         return causes().anyMatch(
-                        cause -> type.isInstance(cause) && cause.toString().contains(text));
+                        cause -> type.isInstance(cause) && describe(cause).contains(text));
+    }
+
+    /** Unlike the other clients, WebClient leaves the response's body out of the message. */
+    private static String describe(Throwable cause) {
+        return cause instanceof WebClientResponseException response
+                ? cause + response.getResponseBodyAsString()
+                : cause.toString();
     }
 
     boolean abortedAs(String... reasons) {
