@@ -171,9 +171,8 @@ public final class ContextlessWork {
         } else {
             LOG.warn(
                     "A task without a transaction context ran while a global transaction was open. If that"
-                            + " transaction submitted it, its work is not atomic. {}"
+                            + " transaction submitted it, its work is not atomic. " + remedy
                             + ". Only concordat.threads.contextless-work=warn allows it, work={}, at={}, thread={}",
-                    remedy,
                     work,
                     site,
                     thread);
