@@ -8,9 +8,7 @@ server:
 spring:
   application:
     name: ${concordat.participant.name}
-  threads:
-    virtual:
-      enabled: true
+  # Virtual threads stay off: they can deadlock in an executable jar's class loader (Spring Boot issue 51463).
   datasource:
     url: jdbc:postgresql://127.0.0.1:5432/bank_a
     username: concordat

@@ -10,9 +10,7 @@ spring:
     name: ${concordat.participant.name}
   autoconfigure:
     exclude: org.springframework.boot.artemis.autoconfigure.ArtemisAutoConfiguration
-  threads:
-    virtual:
-      enabled: true
+  # Virtual threads stay off: they can deadlock in an executable jar's class loader (Spring Boot issue 51463).
   http:
     clients:
       imperative:
