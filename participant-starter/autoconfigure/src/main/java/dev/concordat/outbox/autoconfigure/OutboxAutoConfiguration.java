@@ -181,7 +181,7 @@ class OutboxAutoConfiguration {
     static class StreamConfiguration {
         @Bean
         static StreamBindings concordatStreamBindings(BeanFactory beans) {
-            return new StreamBindings(ContextlessWork.lazilyFrom(beans));
+            return new StreamBindings(beans);
         }
 
         @Bean

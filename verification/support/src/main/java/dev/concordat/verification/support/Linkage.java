@@ -53,6 +53,7 @@ public final class Linkage {
             "MyBatisCacheBypass$SessionCache",
             "MyBatisCacheBypass$SharedCaches",
             "RocketMq*",
+            "ReactiveOutputs",
             "StreamCapture",
             "StreamBinder",
             "StreamBindings",

@@ -7,8 +7,11 @@ import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.cloud.function.context.FunctionCatalog;
 import org.springframework.cloud.stream.binding.BindingService;
+import org.springframework.cloud.stream.function.BindableFunctionProxyFactory;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageChannel;
 import org.springframework.messaging.support.ChannelInterceptor;
@@ -30,10 +33,13 @@ public final class StreamBindings implements BeanPostProcessor {
     private final ThreadLocal<Integer> deliveries = ThreadLocal.withInitial(() -> 0);
 
     private final Supplier<ContextlessWork> contextless;
+    private final BeanFactory beans;
+    private final ReactiveOutputs reactiveOutputs = new ReactiveOutputs();
 
     /** Creates the post-processor. */
-    public StreamBindings(Supplier<ContextlessWork> contextless) {
-        this.contextless = contextless;
+    public StreamBindings(BeanFactory beans) {
+        this.beans = beans;
+        this.contextless = ContextlessWork.lazilyFrom(beans);
     }
 
     void onCaptured() {
@@ -46,6 +52,9 @@ public final class StreamBindings implements BeanPostProcessor {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof BindableFunctionProxyFactory function && function.isFunctionExist()) {
+            reactiveOutputs.register(function, beans.getBean(FunctionCatalog.class));
+        }
         return bean instanceof BindingService ? TemplatePostProcessor.proxy(bean, this::intercept) : bean;
     }
 
@@ -62,6 +71,7 @@ public final class StreamBindings implements BeanPostProcessor {
         if (captured.get() == null) {
             output.addInterceptor(0, new Rejection());
         }
+        output.addInterceptor(0, reactiveOutputs.interceptor(call.getArguments()[1]));
         return binding;
     }
 

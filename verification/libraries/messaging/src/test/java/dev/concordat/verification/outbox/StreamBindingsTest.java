@@ -6,7 +6,6 @@ import static org.mockito.Mockito.mock;
 
 import dev.concordat.outbox.internal.stream.StreamBindings;
 import dev.concordat.outbox.internal.stream.StreamCapture;
-import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -15,6 +14,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.cloud.stream.binder.Binder;
 import org.springframework.cloud.stream.binding.BindingService;
 import org.springframework.context.support.GenericApplicationContext;
@@ -34,7 +34,7 @@ class StreamBindingsTest {
 
     @BeforeEach
     void bind() {
-        StreamBindings bindings = new StreamBindings(ContextlessWork::rejecting);
+        StreamBindings bindings = new StreamBindings(new DefaultListableBeanFactory());
         BindingService service =
                 (BindingService) bindings.postProcessAfterInitialization(mock(BindingService.class), "bindings");
         try (GenericApplicationContext binder = new GenericApplicationContext()) {
