@@ -35,9 +35,6 @@ jobs:
       - run: umount /var/run/docker.sock && rm /var/run/docker.sock
       - run: apt-get update -q && apt-get install -y -q ca-certificates curl git procps
       - uses: actions/checkout@v5
-        with:
-          # ReleasedVersionsIT builds the latest release.
-          fetch-depth: 0
       - run: git config --global --add safe.directory '*'
       - uses: actions/setup-java@v5
         with:
@@ -51,9 +48,6 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 26
-      - uses: mamba-org/setup-micromamba@v2
-        with:
-          init-shell: none
       - run: .ci/run ${{ matrix.part }}
       - uses: actions/upload-artifact@v4
         if: failure()

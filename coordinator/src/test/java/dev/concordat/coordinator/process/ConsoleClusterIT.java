@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what the console and the command line show while three nodes fail one after the other. */
-@Tag("slow")
+@Tag("campaign")
 class ConsoleClusterIT {
 
     /** The limit that the manual states. */

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reaches each limit of locks.md in its most expensive shape, with commits running alongside. */
-@Tag("slow")
+@Tag("campaign")
 class LockLimitsIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -25,7 +25,6 @@ class LockLimitsIT {
     Path directory = Path.of("");
 
     @Test
-    @Tag("campaign")
     void fullQueueForASharedLockIsGrantedAndSurvivesAKill() throws Exception {
         List<String> holders = ids(1_024);
         try (LoadedNode node = new LoadedNode(directory, "512m")) {
@@ -70,7 +69,6 @@ class LockLimitsIT {
 
     /** Each waiter holds a lock that the next one wants, and shares 62 free locks with 1,023 others. */
     @Test
-    @Tag("campaign")
     void allWaitersWithTheMostAndLongestNames() throws Exception {
         List<String> ids = ids(4_097);
         try (LoadedNode node = new LoadedNode(directory, "2g")) {
@@ -94,7 +92,6 @@ class LockLimitsIT {
     }
 
     @Test
-    @Tag("campaign")
     void allWaitersInDeadlocksLoseOneOfEachPair() throws Exception {
         List<String> ids = ids(4_096);
         try (LoadedNode node = new LoadedNode(directory, "2g")) {
@@ -108,7 +105,6 @@ class LockLimitsIT {
     }
 
     @Test
-    @Tag("campaign")
     void allLocksWithTheLongestNames() throws Exception {
         List<String> ids = ids(2_000);
         try (LoadedNode node = new LoadedNode(directory, "512m")) {
@@ -122,7 +118,6 @@ class LockLimitsIT {
     }
 
     @Test
-    @Tag("campaign")
     void smallHeapRejectsFurtherWaitersAndStillGrantsFreeLocks() throws Exception {
         try (LoadedNode node = new LoadedNode(directory, "256m")) {
             assertThat(rejectedWaiters(node, 64))
@@ -135,7 +130,6 @@ class LockLimitsIT {
 
     /** The buffers of the burst can make memory low until the next collection, so commits may be rejected meanwhile. */
     @Test
-    @Tag("campaign")
     void smallHeapRecoversFromABurstOfWaiters() throws Exception {
         try (LoadedNode node = new LoadedNode(directory, "256m")) {
             node.stopCommits();

@@ -49,7 +49,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Runs 32 transactions that update one row in another service and then call it again, with each client that the starter builds. A
  * call that waits for the row keeps its connection, and the row's holder needs another. Any timeout fails a transaction.
  */
-@Tag("slow")
+@Tag("campaign")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("removal") // Applications still use RestTemplate.
 class HotRowIT {

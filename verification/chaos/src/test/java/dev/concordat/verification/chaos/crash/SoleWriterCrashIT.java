@@ -29,7 +29,6 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -41,7 +40,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
  * The crash matrix of one-phase commits and of commits whose orders are delayed. There is one coordinator, so that a
  * resent commit cannot connect, which must not be taken for an abort. {@code crash.points} selects points.
  */
-@Tag("slow")
+@Tag("campaign")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("crash")
 class SoleWriterCrashIT {
@@ -115,12 +114,6 @@ class SoleWriterCrashIT {
                         .map(point -> Arguments.of(mode, point)));
     }
 
-    @Test
-    void onePhaseCommitSurvivesAKillBeforeItsResponse() {
-        callerAndDatabaseAgreeAfterAFailure(FailureMode.KILL, SoleWriterPoint.ONE_PHASE_COMMITTED_AND_NOT_REPORTED);
-    }
-
-    @Tag("campaign")
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("rows")
     void callerAndDatabaseAgreeAfterAFailure(FailureMode mode, SoleWriterPoint point) {

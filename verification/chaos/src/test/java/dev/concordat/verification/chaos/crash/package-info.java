@@ -22,7 +22,7 @@
  * controls must all be detected: faked flushes, no tombstone, forgetting a commit early, no guard before PREPARE,
  * ignoring the fence row, and two kinds of stale read.
  *
- * <p>{@code SoleWriterCrashIT}, also part of that suite, kills and throws at the points of a transaction that
+ * <p>{@code SoleWriterCrashIT}, only in that suite, kills and throws at the points of a transaction that
  * writes only at its initiator: a one-phase commit, the commit request, and delayed orders.
  *
  * <p>{@code CommitBatchCrashIT}, also part of that suite, kills and throws while the commits of concurrent

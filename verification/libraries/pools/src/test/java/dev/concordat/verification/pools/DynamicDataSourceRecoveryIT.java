@@ -27,7 +27,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Tests that a restart finishes the branches in every source of dynamic-datasource, without a request. */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("slow")
+@Tag("campaign")
 class DynamicDataSourceRecoveryIT {
 
     @ParameterizedTest

@@ -24,7 +24,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Kills the broker and a service on Spring Boot 3.5 under load, and compares the messages with the committed rows. */
-@Tag("slow")
+@Tag("campaign")
 class RocketMqKillIT {
 
     private final Broker broker = Broker.SHARED;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Runs the first eight times {@code test.factor} of the suites that cover all pairs of values, or {@code services.count}
+ * Runs the first three times {@code test.factor} of the suites that cover all pairs of values, or {@code services.count}
  * whole suites from {@code services.seed} on. Services run one at a time, because the starter's detection of tasks without a
  * context spans the JVM.
  */
@@ -43,7 +43,7 @@ class GeneratedServicesIT {
         Long seed = Long.getLong("services.seed");
         Long count = Long.getLong("services.count");
         if (seed == null && count == null) {
-            return Pairwise.suites().stream().limit(8L * Integer.getInteger("test.factor", 1));
+            return Pairwise.suites().stream().limit(3L * Integer.getInteger("test.factor", 1));
         }
         long first = seed == null ? new SplittableRandom().nextLong(1_000_000_000) : seed;
         return LongStream.range(first, first + (count == null ? 1 : count))

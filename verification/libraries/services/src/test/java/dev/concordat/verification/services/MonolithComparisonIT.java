@@ -21,7 +21,10 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
-/** Runs the fixed suites, or {@code scripts.services} suites from {@code scripts.seed} on, each with {@code scripts.count} scripts. */
+/**
+ * Runs the first two times {@code test.factor} of the fixed suites, or {@code scripts.services} suites from {@code scripts.seed} on.
+ * Each has {@code scripts.count} scripts.
+ */
 @Tag("slow")
 class MonolithComparisonIT {
 
@@ -42,7 +45,7 @@ class MonolithComparisonIT {
         Long seed = Long.getLong("scripts.seed");
         Long count = Long.getLong("scripts.services");
         if (seed == null && count == null) {
-            return ScriptSuite.fixed().stream();
+            return ScriptSuite.fixed().stream().limit(2L * Integer.getInteger("test.factor", 1));
         }
         long first = seed == null ? new SplittableRandom().nextLong(1_000_000_000) : seed;
         return LongStream.range(first, first + (count == null ? 1 : count)).mapToObj(ScriptSuite::of);

@@ -14,7 +14,7 @@
  *   <li>The only refusals are the documented ones in {@code Manual}.
  * </ul>
  *
- * <p>{@code .ci/release services} runs a fixed set that covers every possible pair of values ({@code PairwiseTest}). CI runs the eight
+ * <p>{@code .ci/release services} runs a fixed set that covers every possible pair of values ({@code PairwiseTest}). CI runs the three
  * services that add the most pairs to that set, and {@code -Dservices.count=200} runs 200 random services.
  *
  * <p>A failure prints its seed and the smallest failing service and plan that three minutes of shrinking
@@ -47,8 +47,8 @@
  * reason. Scripts have no caught failures, tasks, locks, suspended transactions or shared databases; the guide lists
  * how those differ.
  *
- * <p>{@code MonolithControlIT} shows that each kind of difference is found without a global transaction. CI runs 25 scripts on
- * each of seven services, which cover all pools, libraries and both databases. A failure prints a shrunk script and the
+ * <p>{@code MonolithControlIT} shows that each kind of difference is found without a global transaction. {@code .ci/release services}
+ * runs 25 scripts on each of seven services, which cover all pools, libraries and both databases. CI runs two of them. A failure prints a shrunk script and the
  * options that replay it. This runs 2,000 scripts, from a random seed or from {@code -Dscripts.seed}:
  *
  * <pre>

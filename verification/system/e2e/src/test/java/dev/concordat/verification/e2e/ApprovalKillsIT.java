@@ -41,7 +41,7 @@ import tools.jackson.databind.JsonNode;
  * Holds the approvals of many sagas, each at another point of its turn, and kills processes. Every saga must then be approved
  * exactly once.
  */
-@Tag("slow")
+@Tag("campaign")
 class ApprovalKillsIT {
 
     private static final long CENTS = 1_000;
@@ -137,7 +137,6 @@ class ApprovalKillsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"transfer", "leader", "bank-a", "transfer bank-a bank-b leader"})
-    @Tag("campaign")
     void everySagaIsApprovedOnceAfterOtherKills(String victims) throws Exception {
         killAtEveryPoint(Stream.of(victims.split(" "))
                 .map(name -> stack.processes().stream()

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests the daily limit with concurrent clients that debit one customer's accounts at both banks. */
-@Tag("slow")
+@Tag("campaign")
 @ExtendWith(SampleExtension.class)
 class DailyLimitIT {
 
@@ -41,7 +41,6 @@ class DailyLimitIT {
     }
 
     @Test
-    @Tag("campaign")
     void concurrentClientsExceedTheLimitWithoutTheLock(Sample sample) {
         sendConcurrently(sample, 92, List.of(LIMIT, "--transfer.daily-limit-lock=false"));
 

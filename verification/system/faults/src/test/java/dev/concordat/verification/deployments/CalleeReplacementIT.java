@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Replaces both instances of a callee under load, as Kubernetes does: each leaves the balancer before it gets SIGTERM. */
-@Tag("slow")
+@Tag("campaign")
 class CalleeReplacementIT {
 
     private static final AtomicInteger RUNS = new AtomicInteger();
@@ -69,7 +69,6 @@ class CalleeReplacementIT {
     }
 
     @Test
-    @Tag("campaign")
     void noTransactionFailsBehindNginx() {
         assumeTrue(Nginx.isInstalled(), "nginx is not installed");
         try (Nginx nginx =
@@ -82,7 +81,6 @@ class CalleeReplacementIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"jetty", "undertow"})
-    @Tag("campaign")
     void noTransactionFailsInOtherContainers(String container) throws IOException {
         replaceBothInstances(CounterServices.inContainer(LedgerApplication.class, container), service.url());
 

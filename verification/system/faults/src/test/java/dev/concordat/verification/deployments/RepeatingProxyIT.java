@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests conversations in which nginx repeats a call at a second instance after the first has called the holder. */
-@Tag("slow")
+@Tag("campaign")
 class RepeatingProxyIT {
 
     private static final Path LOG = Path.of("target/site-logs/repeating-nginx.log");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that phase two works from the first transaction of a process to its last, with or without a web server. */
-@Tag("slow")
+@Tag("campaign")
 class ServiceLifecycleIT {
 
     @AutoClose

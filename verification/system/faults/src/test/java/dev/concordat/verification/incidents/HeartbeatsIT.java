@@ -41,7 +41,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Freezes, cuts off and kills an initiator whose timeout outlasts the test, with three coordinators and signed contexts. {@code
  * -Dheartbeats.nodes=1} uses one coordinator.
  */
-@Tag("slow")
+@Tag("campaign")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class HeartbeatsIT {

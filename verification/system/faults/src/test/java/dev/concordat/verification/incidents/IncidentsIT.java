@@ -36,7 +36,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Tests the mechanisms that keep an incident small, with two services on PostgreSQL and MariaDB. */
-@Tag("slow")
+@Tag("campaign")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @NeedsLocalMySql
 class IncidentsIT {
@@ -172,7 +172,6 @@ class IncidentsIT {
 
     /** Several methods take the spare places too, which leaves the fewest for the calls. Needs a machine without other load. */
     @Test
-    @Tag("campaign")
     void transfersOfSeveralMethodsInBothDirectionsCommitDirectlyAfterAStart() {
         List<JavaProcess> banks = Stream.of("cold_a", "cold_b")
                 .map(name -> services.start(withItems(SharedServers.shared().createDatabase(name)), Map.of()))

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.TestInstance;
  * Runs conversations in which a failed or lost call has written in a held branch that another call reports. Generated
  * plans rarely have that shape. The initiator is the shop.
  */
-@Tag("slow")
+@Tag("campaign")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class NestedFailuresIT {
 

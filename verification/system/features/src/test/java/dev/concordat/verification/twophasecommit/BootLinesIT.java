@@ -39,7 +39,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Runs the bookshop as one process on each {@link BootLine}. The processes call each other in a ring, so transactions
  * span Spring Boot 3 and 4 in both directions.
  */
-@Tag("slow")
+@Tag("campaign")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BootLinesIT {
 
