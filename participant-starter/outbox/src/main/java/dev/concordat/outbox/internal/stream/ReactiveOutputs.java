@@ -2,10 +2,12 @@ package dev.concordat.outbox.internal.stream;
 
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ThreadBinding;
+import dev.concordat.participant.internal.transaction.guard.ContextlessWork;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.function.context.FunctionCatalog;
 import org.springframework.cloud.function.context.catalog.SimpleFunctionRegistry.FunctionInvocationWrapper;
@@ -15,8 +17,8 @@ import org.springframework.messaging.MessageChannel;
 import org.springframework.messaging.support.ChannelInterceptor;
 
 /**
- * Lets reactive functions and suppliers send in a task without a context. They emit on whichever thread completes their work, and
- * Reactor passes no exception to that thread, so a rejection would lose the message. Thread-safe.
+ * Lets a task without a context emit into a reactive function or supplier. Reactor passes no exception to the emitter, so a
+ * rejection would lose the message. Thread-safe.
  */
 final class ReactiveOutputs {
 
@@ -25,23 +27,27 @@ final class ReactiveOutputs {
 
     private final Set<Object> bindings = ConcurrentHashMap.newKeySet();
     private final ThreadLocal<Deque<BranchScope.Binding>> sends = ThreadLocal.withInitial(ArrayDeque::new);
+    private final Supplier<ContextlessWork> contextless;
 
-    /** Records the outputs of a function if it is reactive. Call it before Stream binds it: a lookup resets its content type. */
+    ReactiveOutputs(Supplier<ContextlessWork> contextless) {
+        this.contextless = contextless;
+    }
+
+    /** Records the outputs of a function if it is reactive. */
     void register(BindableFunctionProxyFactory function, FunctionCatalog catalog) {
         FunctionInvocationWrapper target = catalog.lookup(function.getFunctionDefinition());
-        if (target.isOutputTypePublisher() || function.getOutputs().size() > 1) {
+        if (target != null
+                && (target.isOutputTypePublisher() || function.getOutputs().size() > 1)) {
             bindings.addAll(function.getOutputs());
         }
     }
 
     /** Returns the interceptor for an output binding, which must precede the checks of its sends. */
     ChannelInterceptor interceptor(Object binding) {
-        boolean reactive = bindings.contains(binding);
         return new ChannelInterceptor() {
             @Override
             public Message<?> preSend(Message<?> message, MessageChannel channel) {
-                boolean emitted = reactive || message.getHeaders().containsKey(DESTINATION_HEADER);
-                sends.get().push(emitted && !belongsToTransaction() ? BranchScope.bindNone() : () -> {});
+                sends.get().push(isEmitted(binding, message) && !belongsToTransaction() ? allow() : () -> {});
                 return message;
             }
 
@@ -51,6 +57,16 @@ final class ReactiveOutputs {
                 sends.get().pop().close();
             }
         };
+    }
+
+    private boolean isEmitted(Object binding, Message<?> message) {
+        return bindings.contains(binding)
+                || (!bindings.isEmpty() && message.getHeaders().containsKey(DESTINATION_HEADER));
+    }
+
+    private BranchScope.Binding allow() {
+        contextless.get().warnIfNotAtomic("a message of a reactive function");
+        return BranchScope.bindNone();
     }
 
     /** In these cases a rejection aborts the transaction, so its caller learns of it. */

@@ -34,12 +34,13 @@ public final class StreamBindings implements BeanPostProcessor {
 
     private final Supplier<ContextlessWork> contextless;
     private final BeanFactory beans;
-    private final ReactiveOutputs reactiveOutputs = new ReactiveOutputs();
+    private final ReactiveOutputs reactiveOutputs;
 
     /** Creates the post-processor. */
     public StreamBindings(BeanFactory beans) {
         this.beans = beans;
         this.contextless = ContextlessWork.lazilyFrom(beans);
+        this.reactiveOutputs = new ReactiveOutputs(contextless);
     }
 
     void onCaptured() {

@@ -11,7 +11,6 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -19,7 +18,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.stream.function.StreamBridge;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -27,11 +29,11 @@ import org.springframework.messaging.Message;
 import org.springframework.messaging.support.GenericMessage;
 import org.springframework.messaging.support.MessageBuilder;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /** Tests the outputs of Spring Cloud Stream's functions on Kafka, when they emit in tasks without a context. */
 @Tag("slow")
+@ExtendWith(OutputCaptureExtension.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StreamFunctionsIT {
 
@@ -62,6 +64,9 @@ class StreamFunctionsIT {
                     STREAM + "bindings.shout-out-0.destination=" + shouted,
                     STREAM + "bindings.strip-in-0.destination=" + Kafka.newTopic(),
                     STREAM + "bindings.strip-out-0.destination=" + Kafka.newTopic(),
+                    // A polled consumer has a binding, but no function.
+                    STREAM + "pollable-source=polled",
+                    STREAM + "bindings.polled-in-0.destination=" + Kafka.newTopic(),
                     "--spring.autoconfigure.exclude=" + Shop.JPA,
                     "--spring.main.web-application-type=none",
                     "--spring.datasource.url=" + database.url(),
@@ -72,18 +77,16 @@ class StreamFunctionsIT {
     static class Functions {
 
         private final Sinks.Many<Message<String>> sink = Sinks.many().unicast().onBackpressureBuffer();
+        private final Sinks.Many<String> results = Sinks.many().unicast().onBackpressureBuffer();
 
         @Bean
         Supplier<Flux<Message<String>>> events() {
             return sink::asFlux;
         }
 
-        /** The delay lets the subscription precede the result, so that the pool's thread emits it. */
         @Bean
         Function<Flux<String>, Flux<String>> shout() {
-            return texts -> texts.concatMap(text -> Mono.fromFuture(CompletableFuture.supplyAsync(
-                    () -> text.toUpperCase(Locale.ROOT),
-                    CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS))));
+            return texts -> texts.mergeWith(results.asFlux()).map(text -> text.toUpperCase(Locale.ROOT));
         }
 
         @Bean
@@ -111,20 +114,36 @@ class StreamFunctionsIT {
     void supplierSendsWhatATaskEmitsForAnotherDestination() throws Exception {
         String other = Kafka.newTopic();
 
-        pool.submit(() -> emit(MessageBuilder.withPayload("routed")
-                        .setHeader("spring.cloud.stream.sendto.destination", other)
-                        .build()))
-                .get();
+        pool.submit(() -> emit(routed(other))).get();
 
         assertThat(await(other, 1)).containsExactly("routed");
     }
 
     @Test
-    void functionSendsResultsThatAPoolCompletes() {
-        List.of("one", "two")
-                .forEach(text -> service.getBean(StreamBridge.class).send(whispered, text));
+    void functionSendsWhatATaskEmits() throws Exception {
+        service.getBean(StreamBridge.class).send(whispered, "one");
+        await(shouted, 1);
+
+        pool.submit(() -> service.getBean(Functions.class)
+                        .results
+                        .tryEmitNext("two")
+                        .orThrow())
+                .get();
 
         assertThat(await(shouted, 2)).containsExactly("ONE", "TWO");
+    }
+
+    @Test
+    void warnsIfAGlobalTransactionMayHaveSubmittedTheTask(CapturedOutput output) {
+        String other = Kafka.newTopic();
+        Runnable task = () -> emit(routed(other));
+        CompletableFuture.runAsync(() -> {}, pool).join();
+
+        service.getBean(Shop.Work.class)
+                .both(() -> CompletableFuture.runAsync(task, pool).join());
+
+        assertThat(await(other, 1)).containsExactly("routed");
+        assertThat(output).contains("its work is not atomic", "work=a message of a reactive function");
     }
 
     @Test
@@ -133,6 +152,12 @@ class StreamFunctionsIT {
 
         assertThatThrownBy(pool.submit(() -> bridge.send("strip-out-0", "direct"))::get)
                 .hasStackTraceContaining("Rejected a message at");
+    }
+
+    private static Message<String> routed(String destination) {
+        return MessageBuilder.withPayload("routed")
+                .setHeader("spring.cloud.stream.sendto.destination", destination)
+                .build();
     }
 
     private void emit(Message<String> message) {

@@ -104,6 +104,17 @@ public final class ContextlessWork {
         check(work, DIRECT_SEND_REMEDY);
     }
 
+    /** Counts and logs work that runs in every mode, if a global transaction is open and so may have submitted its task. */
+    public void warnIfNotAtomic(String work) {
+        if (OpenScopes.isAnyOpen() && isDetected()) {
+            count.increment();
+            String site = sites.find();
+            if (warned.tryAcquire(site)) {
+                warnNotAtomic(work, REMEDY, site);
+            }
+        }
+    }
+
     private void check(String work, String remedy) {
         Guards.WRITES.rejectStrayThread();
         if (isDetected()) {
@@ -169,14 +180,18 @@ public final class ContextlessWork {
                     site,
                     thread);
         } else {
-            LOG.warn(
-                    "A task without a transaction context ran while a global transaction was open. If that"
-                            + " transaction submitted it, its work is not atomic. " + remedy
-                            + ". Only concordat.threads.contextless-work=warn allows it, work={}, at={}, thread={}",
-                    work,
-                    site,
-                    thread);
+            warnNotAtomic(work, remedy + ". Only concordat.threads.contextless-work=warn allows it", site);
         }
+    }
+
+    private static void warnNotAtomic(String work, String advice, String site) {
+        LOG.warn(
+                "A task without a transaction context ran while a global transaction was open. If that"
+                        + " transaction submitted it, its work is not atomic. " + advice
+                        + ", work={}, at={}, thread={}",
+                work,
+                site,
+                Thread.currentThread().getName());
     }
 
     /** Returns how many writes and calls were logged or rejected. */
