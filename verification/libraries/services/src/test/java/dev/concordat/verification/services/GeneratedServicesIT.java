@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Runs the first three times {@code test.factor} of the suites that cover all pairs of values, or {@code services.count}
+ * Runs the first {@code 3 * test.factor} of the suites that cover all pairs of values, or {@code services.count}
  * whole suites from {@code services.seed} on. Services run one at a time, because the starter's detection of tasks without a
  * context spans the JVM.
  */

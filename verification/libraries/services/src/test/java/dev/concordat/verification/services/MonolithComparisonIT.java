@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Runs the first two times {@code test.factor} of the fixed suites, or {@code scripts.services} suites from {@code scripts.seed} on.
+ * Runs the first {@code 2 * test.factor} fixed suites, or {@code scripts.services} suites from {@code scripts.seed} on.
  * Each has {@code scripts.count} scripts.
  */
 @Tag("slow")
