@@ -25,7 +25,7 @@ final class ReactiveOutputs {
     /** The header with which a function sends its result to another binding than its own. */
     private static final String DESTINATION_HEADER = "spring.cloud.stream.sendto.destination";
 
-    private final Set<Object> bindings = ConcurrentHashMap.newKeySet();
+    private final Set<String> bindings = ConcurrentHashMap.newKeySet();
     private final ThreadLocal<Deque<BranchScope.Binding>> sends = ThreadLocal.withInitial(ArrayDeque::new);
     private final Supplier<ContextlessWork> contextless;
 
@@ -43,7 +43,7 @@ final class ReactiveOutputs {
     }
 
     /** Returns the interceptor for an output binding, which must precede the checks of its sends. */
-    ChannelInterceptor interceptor(Object binding) {
+    ChannelInterceptor interceptor(String binding) {
         return new ChannelInterceptor() {
             @Override
             public Message<?> preSend(Message<?> message, MessageChannel channel) {
@@ -59,7 +59,7 @@ final class ReactiveOutputs {
         };
     }
 
-    private boolean isEmitted(Object binding, Message<?> message) {
+    private boolean isEmitted(String binding, Message<?> message) {
         return bindings.contains(binding)
                 || (!bindings.isEmpty() && message.getHeaders().containsKey(DESTINATION_HEADER));
     }

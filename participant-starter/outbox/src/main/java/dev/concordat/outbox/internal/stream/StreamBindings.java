@@ -72,7 +72,8 @@ public final class StreamBindings implements BeanPostProcessor {
         if (captured.get() == null) {
             output.addInterceptor(0, new Rejection());
         }
-        output.addInterceptor(0, reactiveOutputs.interceptor(call.getArguments()[1]));
+        String name = call.getArguments()[1] instanceof String given ? given : "";
+        output.addInterceptor(0, reactiveOutputs.interceptor(name));
         return binding;
     }
 
