@@ -76,9 +76,8 @@
         <module>boot/containers-3.5</module>
         <module>boot/containers-4.2</module>
         <!-- The longest modules come first. -->
-        <module>system/faults</module>
         <module>system/features</module>
-        <module>chaos</module>
+        <module>system/faults</module>
         <module>libraries/services</module>
         <module>libraries/messaging</module>
         <module>libraries/rocketmq/boot-3.5</module>
@@ -88,6 +87,7 @@
         <module>libraries/infrastructure</module>
         <module>libraries/discovery</module>
         <module>system/kit</module>
+        <module>chaos</module>
       </modules>
     </profile>
     <profile>

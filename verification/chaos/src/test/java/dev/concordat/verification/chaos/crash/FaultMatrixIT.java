@@ -20,9 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the fault-matrix scenarios that involve more than, or something other than, a crash at one point. They use conversations
- * unless a name or parameter says otherwise. The slow ones are tagged {@code campaign}.
+ * unless a name or parameter says otherwise.
  */
-@Tag("slow")
+@Tag("campaign")
 @Tag("crash")
 class FaultMatrixIT {
 
@@ -85,7 +85,6 @@ class FaultMatrixIT {
     }
 
     @Test
-    @Tag("campaign")
     void earlyPreparedBranchesOfADeadInitiatorRollBack() {
         participants.initiatorDiesAfterEarlyPrepare();
     }
@@ -114,7 +113,6 @@ class FaultMatrixIT {
         "P2_WORKED_AND_NOT_PREPARED, ON_RETURN",
         "P4_PREPARED_AND_NOT_VOTED, ON_RETURN"
     })
-    @Tag("campaign")
     void transactionStaysAtomicWhenTheDatabaseCrashes(CrashPoint at, PrepareMode mode) {
         assumeTrue(at.isAvailable(), "needs MariaDB");
         databases.databaseCrash(at, mode);
@@ -128,33 +126,28 @@ class FaultMatrixIT {
                 "P5_COMMIT_RECEIVED",
                 "P6_COMMITTED_AND_NOT_ACKNOWLEDGED"
             })
-    @Tag("campaign")
     void transactionStaysAtomicWhenTheDatabaseLosesPower(CrashPoint at) {
         assumeTrue(crashFixture.hasDisks(), DiskPrerequisites::text);
         databases.databasePowerLoss(at);
     }
 
     @Test
-    @Tag("campaign")
     void poolsRecoverAfterADatabaseRestart() {
         databases.databaseRestart();
     }
 
     @Test
-    @Tag("campaign")
     void withoutSlotsNewWorkIsRefusedAndPreparedWorkCommits() {
         databases.slotsExhausted();
     }
 
     @ParameterizedTest(name = "committed by hand: {0}")
     @ValueSource(booleans = {true, false})
-    @Tag("campaign")
     void manuallyFinishedBranchIsReportedAsCommittedOrHazard(boolean committed) {
         databases.completedManually(committed);
     }
 
     @Test
-    @Tag("campaign")
     void manuallyCommittedBranchIsNeverReportedAsAborted() {
         databases.committedByHandAndAborted();
     }
@@ -172,13 +165,11 @@ class FaultMatrixIT {
     }
 
     @Test
-    @Tag("campaign")
     void pausedLeaderReturnsNoStaleRead() {
         coordinators.pausedLeaderServesNoStaleReads(2);
     }
 
     @Test
-    @Tag("campaign")
     void everyNodeReturnsADecisionThatAnyNodeAcknowledged() {
         coordinators.readsAreRecent(50);
     }
@@ -191,7 +182,6 @@ class FaultMatrixIT {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("campaign")
     void latePrepareLeavesNothingPrepared(PrepareMode mode) {
         databases.prepareAfterTheAbort(mode);
     }
@@ -213,20 +203,17 @@ class FaultMatrixIT {
     }
 
     @Test
-    @Tag("campaign")
     void onlyOneOfTwoInstancesPreparesTheSameBranchEarly() {
         participants.twoInstancesDoTheSameBranch();
     }
 
     @Test
-    @Tag("campaign")
     void deadParticipantDoesNotBlockOtherTransactions() {
         participants.participantDown();
     }
 
     @Test
     @EnabledIfSystemProperty(named = "crash.ways", matches = ".+", disabledReason = "takes long")
-    @Tag("campaign")
     void floodOfAbandonedTransactionsDoesNotBlockOtherClients() {
         coordinators.begunAndNeverCommitted(100_000);
     }
@@ -237,14 +224,12 @@ class FaultMatrixIT {
     }
 
     @Test
-    @Tag("campaign")
     void preparedWorkSurvivesADatabaseDiskFailure() {
         assumeTrue(crashFixture.hasDisks(), DiskPrerequisites::text);
         disks.databaseDiskFailure();
     }
 
     @Test
-    @Tag("campaign")
     void preparedWorkFinishesAfterTheDatabaseDiskFillsUp() {
         assumeTrue(crashFixture.hasDisks(), DiskPrerequisites::text);
         disks.databaseDiskFull();
@@ -252,7 +237,6 @@ class FaultMatrixIT {
 
     @Test
     @EnabledIfSystemProperty(named = "crash.ways", matches = ".+", disabledReason = "takes long")
-    @Tag("campaign")
     void followerRecoversFromASecondCrashDuringCatchUp() {
         coordinators.followerCrashDuringCatchUp();
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @EnabledIfSystemProperty(named = "crash.ways", matches = "all")
 @Tag("crash")
-@Tag("slow")
+@Tag("campaign")
 class NegativeControlsIT {
 
     private static final Duration RETENTION = Duration.ofSeconds(8);

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs plans that have failed. They are written out, because any change of the generator gives a seed other plans. */
-@Tag("slow")
+@Tag("campaign")
 class RegressionsIT {
 
     @ParameterizedTest

@@ -37,7 +37,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Kills, cuts off or demotes a primary that has prepared branches, and promotes its replica. */
-@Tag("slow")
+@Tag("campaign")
 @Timeout(300)
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("mysql")
