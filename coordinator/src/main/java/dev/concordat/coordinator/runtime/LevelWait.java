@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.runtime;
 
+import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.transaction.ClusterNodes;
 import dev.concordat.protocol.internal.Sleep;
 import java.time.Duration;
@@ -18,14 +19,23 @@ final class LevelWait {
     /**
      * Waits briefly, and returns whether the level is active. The announcement of an older version does not end the wait,
      * because a node that has just been upgraded is about to replace it.
+     *
+     * @param leaderTimeout extends the wait while the cluster is rising to the floor, because an election may interrupt the
+     *     writes that raise the level
      */
-    static boolean await(int level, Supplier<ClusterNodes> currentNodes) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (currentNodes.get().level() < level) {
-            if (System.nanoTime() - deadline > 0 || !Sleep.unlessInterrupted(POLL_INTERVAL)) {
+    static boolean await(int level, Supplier<ClusterNodes> currentNodes, Duration leaderTimeout) {
+        long start = System.nanoTime();
+        for (ClusterNodes nodes = currentNodes.get(); nodes.level() < level; nodes = currentNodes.get()) {
+            Duration limit = isRisingToFloor(nodes) ? TIMEOUT.plus(leaderTimeout) : TIMEOUT;
+            if (System.nanoTime() - start > limit.toNanos() || !Sleep.unlessInterrupted(POLL_INTERVAL)) {
                 return false;
             }
         }
         return true;
+    }
+
+    private static boolean isRisingToFloor(ClusterNodes nodes) {
+        return nodes.level() < FeatureLevels.FLOOR
+                && nodes.announcedBelow(FeatureLevels.FLOOR).isEmpty();
     }
 }

@@ -128,7 +128,7 @@ public final class LogAccess {
         // The applied level is also low on a node that has no leader or is catching up. The read then fails or waits.
         return level <= applied().nodes().level()
                 || level <= read().nodes().level()
-                || LevelWait.await(level, () -> applied().nodes());
+                || LevelWait.await(level, () -> applied().nodes(), timeout);
     }
 
     void requireLevel(int level) {

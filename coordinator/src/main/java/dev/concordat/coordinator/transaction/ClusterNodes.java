@@ -110,10 +110,16 @@ public record ClusterNodes(int level, TreePMap<String, ClusterNode> nodes) {
                 .toList();
     }
 
+    /** Returns the nodes that have announced a lower level than the given one. */
+    public List<ClusterNode> announcedBelow(int requiredLevel) {
+        return nodes.values().stream()
+                .filter(node -> node.hasAnnounced() && node.level() < requiredLevel)
+                .toList();
+    }
+
     /** Explains why the given level is not active, and how to reach it. */
     public String explainBelow(int requiredLevel) {
-        String outdated = nodes.values().stream()
-                .filter(node -> node.hasAnnounced() && node.level() < requiredLevel)
+        String outdated = announcedBelow(requiredLevel).stream()
                 .map(node -> node.node() + " (version " + node.build() + ", up to level " + node.level() + ")")
                 .collect(Collectors.joining(", "));
         return "the cluster is at feature level " + level + ", and level " + requiredLevel + " is required. "

@@ -1,0 +1,69 @@
+package dev.concordat.coordinator.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.concordat.coordinator.log.FeatureLevels;
+import dev.concordat.coordinator.transaction.ClusterNode;
+import dev.concordat.coordinator.transaction.Command;
+import dev.concordat.coordinator.transaction.CoordinatorState;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Tests which requests wait for a feature level as long as for a leader. The log's timeout exceeds that of the tests. */
+@Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
+@Timeout(60)
+class LevelWaitTest {
+
+    private final RuntimeFixture fixture = new RuntimeFixture(CoordinatorState.empty());
+    private final LogAccess access = new LogAccess(fixture.log, fixture.proposer, Duration.ofHours(1));
+
+    @Test
+    void requestOutlastsAnElectionThatDelaysTheFloor() {
+        CompletableFuture<Boolean> active = CompletableFuture.supplyAsync(
+                () -> access.isLevelActive(FeatureLevels.FLOOR), Thread::startVirtualThread);
+        await().until(() -> fixture.log.reads() > 0);
+        await().pollDelay(Duration.ofSeconds(2)).until(() -> !active.isDone());
+
+        announce("n1", FeatureLevels.FLOOR);
+        access.apply(new Command.RaiseLevel(FeatureLevels.FLOOR, List.of("n1")));
+
+        assertThat(active.join()).isTrue();
+    }
+
+    @Test
+    void olderMemberIsReportedAfterABriefWait() {
+        announce("n2", FeatureLevels.FLOOR - 1);
+
+        assertThatThrownBy(() -> access.requireLevel(FeatureLevels.FLOOR))
+                .isInstanceOf(LevelTooLowException.class)
+                .hasMessageContaining("Upgrade n2");
+    }
+
+    @Test
+    void levelAboveTheFloorIsRejectedAfterABriefWaitBecauseAMemberMayBeAbsent() {
+        announce("n1", FeatureLevels.FLOOR + 1);
+        access.apply(new Command.RaiseLevel(FeatureLevels.FLOOR, List.of("n1")));
+
+        assertThat(access.isLevelActive(FeatureLevels.FLOOR + 1)).isFalse();
+    }
+
+    @Test
+    void requestIsRejectedIfTheFloorIsNeverReached() {
+        assertThatThrownBy(() -> fixture.access.requireLevel(FeatureLevels.FLOOR))
+                .isInstanceOf(LevelTooLowException.class)
+                .hasMessageContaining("The level rises as soon as the nodes have announced themselves");
+    }
+
+    private void announce(String node, int level) {
+        access.apply(new Command.AnnounceNode(new ClusterNode(node, "http://" + node, level, "1.0")));
+    }
+}
