@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 /** Waits for the feature level, which a new cluster raises a moment after its first election. */
 final class LevelWait {
 
-    /** Less than the 2 s that the starter gives a registration, so that it receives the reason for a rejection. */
+    /** Less than the 2 s that the starter gives a registration, so that it learns which member holds the level back. */
     private static final Duration TIMEOUT = Duration.ofMillis(1_500);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
@@ -17,7 +17,7 @@ final class LevelWait {
     private LevelWait() {}
 
     /**
-     * Waits briefly, and returns whether the level is active. The announcement of an older version does not end the wait,
+     * Waits, and returns whether the level is active. The announcement of an older version does not end the wait,
      * because a node that has just been upgraded is about to replace it.
      *
      * @param leaderTimeout extends the wait while the cluster is rising to the floor, because an election may interrupt the

@@ -10,6 +10,7 @@ import dev.concordat.coordinator.transaction.Reply;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,7 @@ public final class LogAccess {
      * Applies a command.
      *
      * @throws UnavailableException if the log is unavailable; the command had no effect
-     * @throws LevelTooLowException if the feature level is too low for the command, even after a brief wait
+     * @throws LevelTooLowException if the feature level is too low for the command, even after a {@link LevelWait}
      * @throws OverloadedException if a load limit is reached; the command had no effect
      * @throws InsufficientSpaceException if disk space or memory is low; the command had no effect
      * @throws IndeterminateException if the command may have been applied
@@ -58,7 +59,7 @@ public final class LogAccess {
     private final class PendingCommand implements PendingCall<Reply> {
 
         private final Command command;
-        private final RetryPlan plan = new RetryPlan(System.nanoTime(), timeout);
+        private RetryPlan plan = new RetryPlan(System.nanoTime(), timeout);
         private @Nullable CompletableFuture<Reply> firstAttempt;
 
         private PendingCommand(Command command, CompletableFuture<Reply> firstAttempt) {
@@ -83,11 +84,22 @@ public final class LogAccess {
         @Override
         public Reply await() {
             requireLevel(FeatureLevels.neededBy(command));
+            if (wasRejectedForLevel()) {
+                // That attempt had no effect, and the wait for the level may have used up the plan's time.
+                firstAttempt = null;
+                plan = new RetryPlan(System.nanoTime(), timeout);
+            }
             return withRetries(plan, () -> {
                 CompletableFuture<Reply> attempt = firstAttempt;
                 firstAttempt = null;
                 return flushIfPending(attempt == null ? proposer.submit(command) : attempt);
             });
+        }
+
+        private boolean wasRejectedForLevel() {
+            return firstAttempt != null
+                    && firstAttempt.state() == Future.State.FAILED
+                    && firstAttempt.exceptionNow() instanceof LevelTooLowException;
         }
 
         private CompletableFuture<Reply> flushIfPending(CompletableFuture<Reply> attempt) {
@@ -123,7 +135,7 @@ public final class LogAccess {
         return log.isReadyLeader();
     }
 
-    /** Whether the feature level is active. Waits briefly for that of a cluster that has just started. */
+    /** Whether the feature level is active. Waits for that of a cluster that has just started. */
     boolean isLevelActive(int level) {
         // The applied level is also low on a node that has no leader or is catching up. The read then fails or waits.
         return level <= applied().nodes().level()

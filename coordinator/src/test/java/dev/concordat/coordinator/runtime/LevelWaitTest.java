@@ -8,6 +8,7 @@ import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.transaction.ClusterNode;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
+import dev.concordat.coordinator.transaction.Reply;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,13 +18,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Tests which requests wait for a feature level as long as for a leader. The log's timeout exceeds that of the tests. */
+/** Tests how long requests wait for a feature level. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 @Timeout(60)
 class LevelWaitTest {
 
     private final RuntimeFixture fixture = new RuntimeFixture(CoordinatorState.empty());
+
+    /** Its timeout exceeds that of the tests, so a request that waits for it fails its test. */
     private final LogAccess access = new LogAccess(fixture.log, fixture.proposer, Duration.ofHours(1));
 
     @Test
@@ -37,6 +40,18 @@ class LevelWaitTest {
         access.apply(new Command.RaiseLevel(FeatureLevels.FLOOR, List.of("n1")));
 
         assertThat(active.join()).isTrue();
+    }
+
+    @Test
+    void commandIsWrittenIfTheFloorArrivesAfterTheTimeoutOfItsFirstAttempt() {
+        PendingCall<Reply> call =
+                fixture.access.begin(new Command.Begin(fixture.id(), null, Duration.ofMinutes(1), null));
+        await().pollDelay(RuntimeFixture.SHORT.multipliedBy(2)).until(() -> call.awaitFirstEntry() == null);
+
+        announce("n1", FeatureLevels.FLOOR);
+        access.apply(new Command.RaiseLevel(FeatureLevels.FLOOR, List.of("n1")));
+
+        assertThat(call.await()).isInstanceOf(Reply.Accepted.class);
     }
 
     @Test
