@@ -33,7 +33,7 @@ final class ReactiveOutputs {
         this.contextless = contextless;
     }
 
-    /** Records the outputs of a function if it is reactive. */
+    /** Records the outputs of a function if it is reactive. Call it before Stream binds it: a lookup resets its content type. */
     void register(BindableFunctionProxyFactory function, FunctionCatalog catalog) {
         FunctionInvocationWrapper target = catalog.lookup(function.getFunctionDefinition());
         if (target != null

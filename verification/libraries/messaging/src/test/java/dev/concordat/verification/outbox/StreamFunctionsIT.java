@@ -3,6 +3,7 @@ package dev.concordat.verification.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
@@ -114,9 +115,24 @@ class StreamFunctionsIT {
     void supplierSendsWhatATaskEmitsForAnotherDestination() throws Exception {
         String other = Kafka.newTopic();
 
-        pool.submit(() -> emit(routed(other))).get();
+        pool.submit(() -> emit(routed("routed", other))).get();
 
         assertThat(await(other, 1)).containsExactly("routed");
+    }
+
+    @Test
+    void supplierSendsWhatAWrappedTaskEmitsOnlyIfItsTransactionCommits() {
+        Shop.Work work = service.getBean(Shop.Work.class);
+        String other = Kafka.newTopic();
+
+        assertThatThrownBy(() -> work.both(() -> {
+                    emitInWrappedTask(routed("aborted", other));
+                    throw new IllegalStateException("out of stock");
+                }))
+                .hasMessage("out of stock");
+        work.both(() -> emitInWrappedTask(routed("committed", other)));
+
+        assertThat(await(other, 1)).containsExactly("committed");
     }
 
     @Test
@@ -136,7 +152,7 @@ class StreamFunctionsIT {
     @Test
     void warnsIfAGlobalTransactionMayHaveSubmittedTheTask(CapturedOutput output) {
         String other = Kafka.newTopic();
-        Runnable task = () -> emit(routed(other));
+        Runnable task = () -> emit(routed("routed", other));
         CompletableFuture.runAsync(() -> {}, pool).join();
 
         service.getBean(Shop.Work.class)
@@ -154,10 +170,15 @@ class StreamFunctionsIT {
                 .hasStackTraceContaining("Rejected a message at");
     }
 
-    private static Message<String> routed(String destination) {
-        return MessageBuilder.withPayload("routed")
+    private static Message<String> routed(String payload, String destination) {
+        return MessageBuilder.withPayload(payload)
                 .setHeader("spring.cloud.stream.sendto.destination", destination)
                 .build();
+    }
+
+    private void emitInWrappedTask(Message<String> message) {
+        CompletableFuture.runAsync(GlobalTransactionContext.wrap(() -> emit(message)), pool)
+                .join();
     }
 
     private void emit(Message<String> message) {

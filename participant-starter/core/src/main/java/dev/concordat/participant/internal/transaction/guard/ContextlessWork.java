@@ -106,7 +106,7 @@ public final class ContextlessWork {
 
     /** Counts and logs work that runs in every mode, if a global transaction is open and so may have submitted its task. */
     public void warnIfNotAtomic(String work) {
-        if (OpenScopes.isAnyOpen() && isDetected()) {
+        if (OpenScopes.isAnyOpen() && isPossible() && Handover.lacksContext(reactorPropagates)) {
             count.increment();
             String site = sites.find();
             if (warned.tryAcquire(site)) {

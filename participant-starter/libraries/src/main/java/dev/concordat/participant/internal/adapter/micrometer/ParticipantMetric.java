@@ -117,7 +117,7 @@ public enum ParticipantMetric implements MeterDocumentation {
     CONTEXTLESS_WORK(
             "concordat.contextless.work",
             Meter.Type.COUNTER,
-            "Writes and calls of tasks without a transaction context: those that were rejected, or with concordat.threads.contextless-work=warn those that ran while a global transaction was open",
+            "Writes and calls of tasks without a transaction context: those that were rejected, and those that ran while a global transaction was open (messages of reactive Stream functions, and all work with concordat.threads.contextless-work=warn)",
             null),
     INCOMPLETE_COMMITS(
             "concordat.commits.incomplete",
