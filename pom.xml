@@ -50,8 +50,8 @@
     <!-- Options of the test JVMs, chosen for fast startup, which dominates their run time. Bytecode verification
          accounts for an eighth of it. -->
     <!-- With only the C1 compiler, the default code cache is small, and the JVM runs repeated full GCs to free space in
-         it. -->
-    <it.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote ${jvm.memory}</it.jvm>
+         it. The sweeper's default threshold causes one too, which can take long enough to depose a test's Raft leader. -->
+    <it.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:SweeperThreshold=100 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote ${jvm.memory}</it.jvm>
     <!-- Avoids a full GC each time that the loaded classes outgrow the metaspace, and most page faults. Only Linux has the last
          option. -->
     <jvm.memory>-XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</jvm.memory>
