@@ -44,7 +44,7 @@ class CrashMatrixIT {
     /** The exit code of a node that cannot apply a log entry (contract.md, section 5). */
     private static final int LOG_CANNOT_BE_TRUSTED = 2;
 
-    /** Empty in a default build. */
+    /** Empty for a short run. */
     private static final String NAMED = System.getProperty("crash.ways", "");
 
     private static final List<FailureMode> WAYS = switch (NAMED) {
@@ -58,7 +58,7 @@ class CrashMatrixIT {
     static Stream<Arguments> rows() {
         return NAMED.isEmpty()
                 ? Stream.concat(
-                        rowsOf(ON_REQUEST, CrashPoint.IN_EVERY_BUILD),
+                        rowsOf(ON_REQUEST, CrashPoint.SHORT_RUN),
                         rowsOf(ON_RETURN, Set.of(CrashPoint.P4_PREPARED_AND_NOT_VOTED)))
                 : Stream.concat(
                         rowsOf(ON_REQUEST, EnumSet.allOf(CrashPoint.class)),

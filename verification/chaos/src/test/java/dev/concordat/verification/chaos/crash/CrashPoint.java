@@ -124,8 +124,8 @@ enum CrashPoint {
         return workload;
     }
 
-    /** The points that every build tests with a kill. Testing all of them would take too long. */
-    static final Set<CrashPoint> IN_EVERY_BUILD = EnumSet.of(
+    /** The points that are tested with a kill unless {@code crash.ways} is set. */
+    static final Set<CrashPoint> SHORT_RUN = EnumSet.of(
             C6_DECISION_APPENDED_ON_THE_LEADER_ALONE,
             P4_PREPARED_AND_NOT_VOTED,
             P5_XA_COMMIT_RECEIVED,
