@@ -9,6 +9,7 @@ import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +46,22 @@ class ContextlessWorkTest {
         assertThatThrownBy(() -> runTransactionThatSubmitsABegin(work))
                 .hasMessageContaining("a separate global transaction");
         assertThat(stackReads).hasValue(1);
+    }
+
+    @Test
+    void warningDoesNotFailTheConsistentReadThatSubmittedTheTask() {
+        ContextlessWork work = ContextlessWork.rejecting();
+        SnapshotHeader snapshot = new SnapshotHeader("cut", List.of(), Duration.ofMinutes(1), false);
+        BranchScope read = BranchScope.ofSnapshot(snapshot, System::nanoTime);
+        CompletableFuture.runAsync(() -> {}, pool).join();
+
+        try (BranchScope.Binding binding = read.bind()) {
+            CompletableFuture.runAsync(() -> work.warnIfNotAtomic("a message"), pool)
+                    .join();
+        }
+
+        assertThat(work.count()).isOne();
+        assertThat(read.branches().rollbackCause()).isEmpty();
     }
 
     private void runTransactionThatSubmitsABegin(ContextlessWork work) {
