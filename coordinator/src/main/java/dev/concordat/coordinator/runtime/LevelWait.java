@@ -17,8 +17,8 @@ final class LevelWait {
     private LevelWait() {}
 
     /**
-     * Waits, and returns whether the level is active. The announcement of an older version does not end the wait,
-     * because a node that has just been upgraded is about to replace it.
+     * Waits, and returns whether the level is active. It waits briefly even if a node has announced an older version,
+     * because that node may just have been upgraded.
      *
      * @param leaderTimeout extends the wait while the cluster is rising to the floor, because an election may interrupt the
      *     writes that raise the level
