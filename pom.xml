@@ -12,7 +12,7 @@
 
   <groupId>dev.concordat</groupId>
   <artifactId>concordat</artifactId>
-  <version>0.12.0</version>
+  <version>0.13.0</version>
   <packaging>pom</packaging>
   <name>Concordat</name>
   <description>A two-phase-commit transaction coordinator with a Raft-replicated decision log</description>

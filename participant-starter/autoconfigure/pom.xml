@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.concordat</groupId>
     <artifactId>concordat-participant</artifactId>
-    <version>0.12.0</version>
+    <version>0.13.0</version>
   </parent>
   <artifactId>concordat-participant-autoconfigure</artifactId>
   <name>Concordat :: participant-starter :: autoconfigure</name>

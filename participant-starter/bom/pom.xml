@@ -6,7 +6,7 @@
   <!-- No parent: importing this must not change the versions that an application's Spring Boot manages. -->
   <groupId>dev.concordat</groupId>
   <artifactId>concordat-bom</artifactId>
-  <version>0.12.0</version>
+  <version>0.13.0</version>
   <packaging>pom</packaging>
   <name>Concordat :: BOM</name>
   <description>Versions of the Concordat artifacts that applications use</description>

@@ -11,7 +11,7 @@
   </parent>
   <groupId>dev.concordat</groupId>
   <artifactId>concordat-spring-boot3-starter</artifactId>
-  <version>0.12.0</version>
+  <version>0.13.0</version>
   <name>Concordat :: participant-starter :: boot3</name>
   <description>Makes a Spring Boot 3.5 application a participant and an initiator of global transactions</description>
   <!-- Empty, so that the published POMs do not inherit those of Spring Boot. See "Publishing" in CONTRIBUTING.md. -->

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.concordat</groupId>
     <artifactId>concordat-sample-bank</artifactId>
-    <version>0.12.0</version>
+    <version>0.13.0</version>
   </parent>
   <artifactId>concordat-sample-bank-app</artifactId>
   <name>Concordat :: sample-bank :: bank</name>

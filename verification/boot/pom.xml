@@ -5,7 +5,7 @@
   <!-- No parent: the root pom's versions of Spring Boot would override those that are imported here. -->
   <groupId>dev.concordat</groupId>
   <artifactId>concordat-verification-boot</artifactId>
-  <version>0.12.0</version>
+  <version>0.13.0</version>
   <packaging>pom</packaging>
   <name>Concordat :: verification :: Spring Boot</name>
   <description>The parent of the modules that check the starter against other versions of Spring Boot</description>

@@ -5,7 +5,7 @@
   <!-- No parent, because Spring Boot's dependency versions would override those of Quarkus. -->
   <groupId>dev.concordat</groupId>
   <artifactId>concordat-verification-lra</artifactId>
-  <version>0.12.0</version>
+  <version>0.13.0</version>
   <name>Concordat :: verification :: LRA</name>
 
   <properties>

@@ -12,7 +12,7 @@ resources:
 
 images:
   - name: concordat-coordinator
-    newTag: 0.12.0
+    newTag: 0.13.0
 
 configMapGenerator:
   - name: concordat-settings

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.concordat</groupId>
     <artifactId>concordat-verification</artifactId>
-    <version>0.12.0</version>
+    <version>0.13.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <!-- A module of its own, because Seata needs an older Netty than Reactor does, and would add its filters to Dubbo. -->

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.concordat</groupId>
     <artifactId>concordat-verification-boot</artifactId>
-    <version>0.12.0</version>
+    <version>0.13.0</version>
   </parent>
   <artifactId>concordat-verification-boot35</artifactId>
   <name>Concordat :: verification :: Spring Boot 3.5</name>
@@ -33,7 +33,7 @@
     <dependency>
       <groupId>org.springframework.grpc</groupId>
       <artifactId>spring-grpc-spring-boot-starter</artifactId>
-      <version>0.12.0</version>
+      <version>0.13.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.concordat</groupId>
     <artifactId>concordat-verification-boot</artifactId>
-    <version>0.12.0</version>
+    <version>0.13.0</version>
   </parent>
   <artifactId>concordat-verification-boot41</artifactId>
   <name>Concordat :: verification :: Spring Boot 4.1</name>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.concordat</groupId>
     <artifactId>concordat-verification-libraries</artifactId>
-    <version>0.12.0</version>
+    <version>0.13.0</version>
   </parent>
   <artifactId>concordat-verification-discovery</artifactId>
   <name>Concordat :: verification :: discovery</name>

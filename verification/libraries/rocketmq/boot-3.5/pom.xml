@@ -5,7 +5,7 @@
   <!-- No parent: the root pom's versions of Spring Boot would override those that are imported here. -->
   <groupId>dev.concordat</groupId>
   <artifactId>concordat-verification-rocketmq-boot35</artifactId>
-  <version>0.12.0</version>
+  <version>0.13.0</version>
   <packaging>pom</packaging>
   <name>Concordat :: verification :: RocketMQ :: Spring Boot 3.5</name>
   <description>Writes the class path of the service that RocketMqKillIT starts</description>

@@ -66,6 +66,6 @@ class ValidatorsTest {
         }
 
         assertThat(kubectl.accepts(overlay, "kustomize", "."))
-                .contains("image: registry.example/concordat-coordinator:0.12.0", "http://orders.shop:8080");
+                .contains("image: registry.example/concordat-coordinator:0.13.0", "http://orders.shop:8080");
     }
 }
