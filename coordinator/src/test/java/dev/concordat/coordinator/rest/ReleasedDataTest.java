@@ -81,6 +81,7 @@ class ReleasedDataTest {
                 resume(node, id, 2);
             });
             data.idsOf("saga-marked").forEach(id -> resume(node, id, 2));
+            data.idsOf("saga-turn-cancelled", "saga-turn-cancelling").forEach(id -> finishAfterCancelledTurn(node, id));
             data.idsOf("active", "locking", "saga-running", "saga-suspended", "saga-resumed", "saga-marked")
                     .forEach(id -> commit(node, id, "{}"));
             data.idsOf("called").forEach(id -> commit(node, id, "{\"calls\": 1}"));
@@ -201,6 +202,16 @@ class ReleasedDataTest {
         assertThat(data.idsOf("aborting", "saga-aborting"))
                 .isNotEmpty()
                 .allSatisfy(id -> awaitStatus(node, id, "aborted"));
+    }
+
+    private static void finishAfterCancelledTurn(RunningNode node, String id) {
+        await().atMost(LIMIT)
+                .pollDelay(Duration.ZERO)
+                .until(() -> get(node, "/v1/sagas/" + id).text("state").equals("suspended"));
+        resume(node, id, 2);
+        commit(node, id, "{}");
+        assertThat(get(node, "/v1/transactions/" + id).json().path("branches").findValuesAsString("branch"))
+                .containsExactly("1", "2");
     }
 
     private static void resume(RunningNode node, String id, int turn) {
