@@ -15,13 +15,8 @@ import org.springframework.util.ClassUtils;
  * @param name canonical name, such as {@code concordat.data-dir}
  * @param type name of its Java type, with type arguments
  * @param defaultValue as it would be written; null if there is none
- * @param upgradeStep what replaces a removed property; null unless it is removed
  */
-record Setting(
-        String name,
-        String type,
-        @Nullable String defaultValue,
-        @Nullable String upgradeStep) {
+record Setting(String name, String type, @Nullable String defaultValue) {
 
     private static final Pattern PATH = Pattern.compile(".*(-file|-dir|\\.from)");
 
@@ -48,10 +43,6 @@ record Setting(
     /** The name as an environment variable. */
     String environmentVariable() {
         return name.replace("-", "").replace('.', '_').toUpperCase(Locale.ROOT);
-    }
-
-    boolean isRemoved() {
-        return upgradeStep != null;
     }
 
     boolean isList() {

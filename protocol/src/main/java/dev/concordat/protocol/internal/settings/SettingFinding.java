@@ -11,8 +11,6 @@ public record SettingFinding(String key, String problem, String remedy, Severity
 
     /** What the process does about a finding. */
     public enum Severity {
-        /** The key is a removed property whose value asks for the present behaviour. */
-        REDUNDANT,
         WARNING,
         /** The process must not start. */
         FATAL;

@@ -46,13 +46,9 @@ final class SettingMetadata {
 
     private static Setting setting(JsonValue property) {
         JsonValue defaultValue = property.path("defaultValue");
-        JsonValue deprecation = property.path("deprecation");
         return new Setting(
                 property.path("name").asString(""),
                 property.path("type").asString(""),
-                defaultValue.asString("").isEmpty() ? null : defaultValue.asString(""),
-                deprecation.path("level").asString("").equals("error")
-                        ? deprecation.path("reason").asString("")
-                        : null);
+                defaultValue.asString("").isEmpty() ? null : defaultValue.asString(""));
     }
 }

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
@@ -34,7 +33,6 @@ public final class SettingsCheck {
     private static final Pattern INDEX = Pattern.compile("[0-9]*");
 
     private final List<Setting> settings;
-    private final List<Setting> removed;
     private final ConfigurableEnvironment environment;
     private final Predicate<String> critical;
     private final boolean strict;
@@ -44,9 +42,7 @@ public final class SettingsCheck {
 
     private SettingsCheck(
             List<Setting> settings, ConfigurableEnvironment environment, Predicate<String> critical, boolean strict) {
-        this.settings =
-                settings.stream().filter(setting -> !setting.isRemoved()).toList();
-        this.removed = settings.stream().filter(Setting::isRemoved).toList();
+        this.settings = settings;
         this.environment = environment;
         this.critical = critical;
         this.strict = strict;
@@ -65,7 +61,7 @@ public final class SettingsCheck {
         if (settings.stream().noneMatch(setting -> setting.name().equals(PREFIX + ".cluster-id"))) {
             return List.of(new SettingFinding(
                     PREFIX,
-                    "misspelt and removed properties cannot be detected, because Concordat's configuration metadata is missing",
+                    "misspelt properties cannot be detected, because Concordat's configuration metadata is missing",
                     "Keep " + SettingMetadata.FILE + " of Concordat's jars when you repackage them",
                     Severity.WARNING));
         }
@@ -90,7 +86,6 @@ public final class SettingsCheck {
     private List<SettingFinding> run() {
         SettingSources sources = new SettingSources(environment);
         List<SettingFinding> findings = new ArrayList<>();
-        removed.forEach(setting -> RemovedSetting.check(setting, environment).ifPresent(findings::add));
         List<SettingEntry> unbound = new ArrayList<>();
         for (SettingEntry entry :
                 sources.entries().stream().filter(this::isConcordatKey).toList()) {
@@ -103,7 +98,6 @@ public final class SettingsCheck {
         }
         Set<String> referenced = unbound.isEmpty() ? Set.of() : sources.referenced();
         unbound.stream()
-                .filter(entry -> removed.stream().noneMatch(setting -> isBound(entry, setting)))
                 .filter(entry ->
                         !isEmptyGroup(entry) && !entry.isServiceLink() && !isUsedByPlaceholder(entry, referenced))
                 .forEach(entry -> findings.add(unknown(entry)));
@@ -184,7 +178,7 @@ public final class SettingsCheck {
     private boolean isEmptyGroup(SettingEntry entry) {
         String group = Setting.normalize(entry.key());
         return entry.value().get().isEmpty()
-                && Stream.concat(settings.stream(), removed.stream())
+                && settings.stream()
                         .map(setting ->
                                 setting.name().substring(0, setting.name().lastIndexOf('.')))
                         .anyMatch(parent -> Setting.normalize(parent).equals(group));

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -28,15 +27,6 @@ public record Build(Path tree) {
         return new Build(Path.of(tree));
     }
 
-    /** Returns {@code concordat.defaults} as a property if this version's README sets it, as a baseline's may. */
-    public List<String> defaultsOfReadme() throws IOException {
-        return Pattern.compile("concordat\\.defaults: (\\S+)")
-                .matcher(Files.readString(tree.resolve("README.md")))
-                .results()
-                .map(found -> "concordat.defaults=" + found.group(1))
-                .toList();
-    }
-
     Path coordinator() {
         return tree.resolve("coordinator/target/concordat-coordinator.jar");
     }
@@ -56,8 +46,9 @@ public record Build(Path tree) {
     }
 
     private boolean isStarterPath(Path path) {
-        return STARTER_MODULES.stream().anyMatch(module -> path.toAbsolutePath()
-                .startsWith(tree.resolve(module).toAbsolutePath().normalize()));
+        return STARTER_MODULES.stream()
+                .anyMatch(module -> path.toAbsolutePath()
+                        .startsWith(tree.resolve(module).toAbsolutePath().normalize()));
     }
 
     private static boolean isRuntimeJar(Path file) {

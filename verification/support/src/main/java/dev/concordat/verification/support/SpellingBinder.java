@@ -44,7 +44,6 @@ public final class SpellingBinder {
                 .filter(type -> type.isAnnotationPresent(ConfigurationProperties.class))
                 .toList();
         spellings = entries(metadata, "properties")
-                .filter(property -> !property.containsKey("deprecation"))
                 .flatMap(property -> Spelling.of(
                         String.valueOf(property.get("name")),
                         String.valueOf(property.get("type")).matches("java.util.(List|Set).*"))

@@ -104,7 +104,6 @@ final class Deployment implements AutoCloseable {
                                         "concordat.coordinator.urls=" + nodes.urls(),
                                         "concordat.propagation.hosts=127.0.0.1",
                                         "concordat.propagation.secrets=" + UUID.randomUUID()),
-                                variant.build().defaultsOfReadme(),
                                 EXTRA_PROPERTIES)
                         .flatMap(List::stream)
                         .map(property -> "-D" + property)

@@ -81,7 +81,6 @@ final class CounterServices implements AutoCloseable {
         settings.put("spring.datasource.url", counter.database().url());
         settings.put("spring.datasource.username", counter.database().user());
         settings.put("spring.datasource.password", counter.database().password());
-        settings.put("concordat.defaults", "2027-3");
         settings.put(
                 "concordat.coordinator.urls",
                 SharedServers.shared().coordinator().toString());

@@ -18,7 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Checks that the tables of {@code configuration.md} match the properties' metadata. {@code -Dconfiguration.write}
- * regenerates them.  They leave out the removed properties.
+ * regenerates them.
  */
 class ConfigurationPageTest {
 
@@ -74,7 +74,6 @@ class ConfigurationPageTest {
                     .readTree(Files.readString(REPOSITORY.resolve(module).resolve(METADATA)))
                     .path("properties")
                     .valueStream()
-                    .filter(property -> !property.has("deprecation"))
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

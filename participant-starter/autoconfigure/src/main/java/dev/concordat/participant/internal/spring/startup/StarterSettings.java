@@ -2,7 +2,6 @@ package dev.concordat.participant.internal.spring.startup;
 
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.participant.internal.spring.settings.TrainingRun;
-import dev.concordat.protocol.internal.UserInput;
 import dev.concordat.protocol.internal.settings.CredentialsCheck;
 import dev.concordat.protocol.internal.settings.SettingFinding;
 import dev.concordat.protocol.internal.settings.SettingFinding.Severity;
@@ -13,26 +12,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
  * Reports {@code concordat.*} keys that would be ignored or misread. An unknown key is normally a warning, because the
  * application may use the prefix too. A near miss of a security property stops the start: it would leave that protection off.
- * So does a removed property or value that asks for another behaviour, and a credential whose variable is not set. Runs before any bean is created.
+ * So does a credential whose variable is not set. Runs before any bean is created.
  */
 public final class StarterSettings {
 
     private static final Logger LOG = LoggerFactory.getLogger(StarterSettings.class);
     private static final String ENABLED = "concordat.enabled";
     private static final String DISCOVERY_TYPE = "concordat.discovery.type";
-
-    /** The properties that reject the value {@code warn}, with what its warnings ask for. */
-    private static final Map<String, String> WITHOUT_WARN = Map.of(
-            "concordat.participant.missing-transactional",
-            "add @Transactional to the methods that its warnings name",
-            "concordat.participant.undeclared-session-settings",
-            "set concordat.participant.session-settings as its warnings say");
 
     private static final List<String> CREDENTIALS = List.of(
             "concordat.propagation.secrets",
@@ -52,11 +43,9 @@ public final class StarterSettings {
     public static void check(ConfigurableEnvironment environment) {
         checkEnabled(environment.getProperty(ENABLED, "true"));
         checkDiscoveryType(environment.getProperty(DISCOVERY_TYPE, ""));
-        Map<Severity, List<SettingFinding>> findings = Stream.of(
+        Map<Severity, List<SettingFinding>> findings = Stream.concat(
                         SettingsCheck.run(environment, "", StarterSettings::isSecurity, false).stream(),
-                        findWarnValues(environment),
                         findUnsetCredentials(environment).stream())
-                .flatMap(found -> found)
                 .collect(Collectors.groupingBy(SettingFinding::severity));
         findings.getOrDefault(Severity.WARNING, List.of())
                 .forEach(finding -> LOG.warn("A property needs attention, problem={}", describe(finding)));
@@ -66,27 +55,6 @@ public final class StarterSettings {
                     fatal.stream().map(StarterSettings::describe).collect(Collectors.joining("\n")),
                     "Correct or remove " + keys(fatal) + ".");
         }
-        List<SettingFinding> redundant = findings.get(Severity.REDUNDANT);
-        if (redundant != null) {
-            LOG.info(
-                    "Some properties have no effect in this version. Remove them when no instance of 0.11.0 can start"
-                            + " with this configuration, even after a rollback, properties={}",
-                    keys(redundant));
-        }
-    }
-
-    private static Stream<SettingFinding> findWarnValues(ConfigurableEnvironment environment) {
-        Binder binder = Binder.get(environment);
-        return WITHOUT_WARN.keySet().stream()
-                .sorted()
-                .filter(name -> UserInput.trim(binder.bind(name, String.class).orElseGet(() -> ""))
-                        .equalsIgnoreCase("warn"))
-                .map(name -> new SettingFinding(
-                        name,
-                        "its value 'warn' was removed",
-                        "On 0.11.0, " + WITHOUT_WARN.get(name)
-                                + ", and then remove the property. To switch the check off, set it to allow",
-                        Severity.FATAL));
     }
 
     private static String describe(SettingFinding finding) {
