@@ -1180,9 +1180,9 @@ paths:
       tags:
       - Transactions
       summary: "Undo the running turn of a saga, and leave the saga open"
-      description: "Only for the saga's owner, from feature level 12. Idempotent.\
-        \ Cancels the branches whose ids begin with t, the turn's number and a dot,\
-        \ last first, and then suspends the saga. Roles: client, operator."
+      description: "Only for the saga's owner. Idempotent. Cancels the branches whose\
+        \ ids begin with t, the turn's number and a dot, last first, and then suspends\
+        \ the saga. Roles: client, operator."
       operationId: cancelTurn
       parameters:
       - name: id

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param turn the number of the running or latest turn; the begin is 0
  * @param since when the saga entered this state
  * @param expiresAt when the running request is presumed dead; absent in turn 0 and while suspended
- * @param lastCancelled the latest turn that was cancelled, or 0; absent below feature level 12, where no turn can be
+ * @param lastCancelled the latest turn that was cancelled, or 0; coordinators always send it
  */
 public record SagaView(
         String transaction,

@@ -42,7 +42,6 @@ public final class OperatorActionLog {
 
         private final RecordAction action;
         private final TransactionId id = ids.next();
-        private final boolean canHaveResult = coordinator.read().nodes().hasLabels();
 
         private Attempt(RecordAction action) {
             this.action = action;
@@ -59,12 +58,14 @@ public final class OperatorActionLog {
         }
 
         public void end(Kind kind, @Nullable String detail) {
-            write(action.with(new ActionResult(id, kind, sanitize(detail))), canHaveResult);
+            write(action.with(new ActionResult(id, kind, sanitize(detail))));
         }
     }
 
     /** Records an action before it runs, so that it is not missing if this node stops or loses its leader. */
     public Attempt begin(RecordAction action) {
+        // Without a majority, a read fails for certain, whereas the outcome of a write would be unknown.
+        coordinator.read();
         Attempt attempt = new Attempt(action);
         coordinator.record(action.with(new ActionResult(attempt.id, Kind.UNKNOWN, null)));
         return attempt;
@@ -86,26 +87,21 @@ public final class OperatorActionLog {
         }
     }
 
-    /** Records an action that has ended. Below feature level 12, the log can hold only those that are done. */
+    /** Records an action that has ended. */
     public void record(RecordAction action, Kind kind, @Nullable String detail) {
-        write(
-                action.with(new ActionResult(ids.next(), kind, sanitize(detail))),
-                kind == Kind.DONE || coordinator.applied().nodes().hasLabels());
+        write(action.with(new ActionResult(ids.next(), kind, sanitize(detail))));
     }
 
-    private void write(RecordAction action, boolean isWritable) {
+    private void write(RecordAction action) {
         try {
-            if (isWritable) {
-                coordinator.record(action);
-                return;
-            }
+            coordinator.record(action);
         } catch (UnavailableException
                 | OverloadedException
                 | InsufficientSpaceException
                 | IndeterminateException unwritten) {
             LOGGER.atDebug().setCause(unwritten).log("The log did not accept the result of an operator's action");
+            warn(action, Objects.requireNonNull(action.result()).kind());
         }
-        warn(action, Objects.requireNonNull(action.result()).kind());
     }
 
     private static void warn(RecordAction action, Kind result) {

@@ -83,7 +83,7 @@ final class ClusterSurvey {
                 levels.builds());
     }
 
-    /** A voter counts if it responds both to this command and to the node that gave the view. Older versions report no {@code up}. */
+    /** A voter counts if it responds both to this command and to the node that gave the view. */
     private static int failureTolerance(List<NodeReading> nodes, JsonNode view) {
         List<NodeReading> voters =
                 nodes.stream().filter(node -> !node.role().equals("standby")).toList();

@@ -29,7 +29,7 @@ final class FeatureLevelUpgrader {
         this.coordinator = coordinator;
     }
 
-    /** Checks once. Every member does, because a leader of 0.11.0 waits for absent members even below the floor. */
+    /** Checks once. Every member does, because a leader of the previous release has a lower floor. */
     void raiseIfSupported() {
         if (nextRaise(coordinator.applied().nodes()) == null) {
             return;

@@ -1,7 +1,6 @@
 package dev.concordat.coordinator.log;
 
 import static dev.concordat.coordinator.transaction.ClusterNodes.FIRST_LEVEL;
-import static dev.concordat.coordinator.transaction.ClusterNodes.TURN_CANCELLATION_LEVEL;
 
 import dev.concordat.coordinator.transaction.Command;
 
@@ -25,7 +24,7 @@ public final class FeatureLevels {
      * The lowest level at which a node serves requests that write. It reads the data of all lower levels, and below
      * the floor it writes only commands of the first level.
      */
-    public static final int FLOOR = 11;
+    public static final int FLOOR = 12;
 
     private static final int NEWEST = 12;
 
@@ -57,9 +56,6 @@ public final class FeatureLevels {
             // The removal of a member is recorded as such a registration.
             case Command.Register register ->
                 register.channel() == null && register.databases().isEmpty() ? FIRST_LEVEL : FLOOR;
-            case Command.CancelTurn other -> TURN_CANCELLATION_LEVEL;
-            case Command.Resume resume -> resume.heartbeat() == null ? FLOOR : TURN_CANCELLATION_LEVEL;
-            case Command.Begin begin -> begin.heartbeat() == null ? FLOOR : TURN_CANCELLATION_LEVEL;
             default -> FLOOR;
         };
     }

@@ -1,7 +1,6 @@
 package dev.concordat.coordinator.rest;
 
 import dev.concordat.coordinator.runtime.Coordinator;
-import dev.concordat.coordinator.runtime.Requester;
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.transaction.Branch;
@@ -9,7 +8,6 @@ import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.coordinator.transaction.TransactionEvent;
-import dev.concordat.coordinator.transaction.TurnMarkers;
 import dev.concordat.coordinator.web.request.Identifiers;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.BranchView;
@@ -60,7 +58,7 @@ final class BranchController {
         TransactionId transaction = identifiers.transaction(id);
         BranchSpec spec = branchConverter.convert(request);
         Reply.Accepted accepted =
-                Rejections.acceptedOrThrow(coordinator.enlist(transaction, spec, requesterOf(transaction, spec, http)));
+                Rejections.acceptedOrThrow(coordinator.enlist(transaction, spec, Requesters.forEnlistment(http, spec)));
         Branch branch = accepted.transaction().branches().find(spec.branch());
         if (branch == null) {
             throw new IllegalStateException("the branch just enlisted is not there");
@@ -68,14 +66,6 @@ final class BranchController {
         boolean isNew = accepted.changed() && wasJustEnlisted(accepted.transaction());
         return ResponseEntity.status(isNew ? HttpStatus.CREATED : HttpStatus.OK)
                 .body(viewMapper.of(accepted.transaction(), branch));
-    }
-
-    /** A marker suspends or resumes its saga, which only the owner may do, and no participant or operator. */
-    private Requester requesterOf(TransactionId transaction, BranchSpec branch, HttpServletRequest http) {
-        Requester requester = Requesters.forEnlistment(http, branch);
-        boolean changesTurn = TurnMarkers.isMarker(branch.branch())
-                && Rejections.transactionOrThrow(coordinator.find(transaction)).isSaga();
-        return changesTurn ? new Requester(Requesters.of(http).principal(), null, null) : requester;
     }
 
     /** The reply holds the transaction's state right after this command, so the last event is the command's own. */

@@ -2,6 +2,7 @@ package dev.concordat.coordinator.rest;
 
 import dev.concordat.coordinator.security.AllowedUrls;
 import dev.concordat.coordinator.transaction.BranchSpec;
+import dev.concordat.coordinator.transaction.TurnMarkers;
 import dev.concordat.coordinator.web.problem.Problem;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
@@ -28,6 +29,12 @@ final class BranchRequestConverter {
     }
 
     BranchSpec convert(BranchRequest branch) {
+        BranchId id = new BranchId(branch.branch());
+        if (TurnMarkers.isMarker(id)) {
+            throw Problem.INVALID_REQUEST.because("The id of branch " + id
+                    + " is reserved, like all that begin with 'suspended.' or 'resumed.': choose another. To end or"
+                    + " start a turn of a saga, send POST /v1/sagas/{id}/suspend or /resume.");
+        }
         String callback = branch.callback();
         if (callback != null && branch.instance() != null) {
             throw Problem.INVALID_REQUEST.because("Branch " + branch.branch()
@@ -44,7 +51,7 @@ final class BranchRequestConverter {
                     + " has a name, which only the enlistment of a step can have: remove the name.");
         }
         return new BranchSpec(
-                new BranchId(branch.branch()),
+                id,
                 new ParticipantName(branch.participant()),
                 callback == null ? null : requireAllowedUrl("The callback of branch " + branch.branch(), callback),
                 branch.vote() == null ? null : Vote.fromWire(branch.vote()),

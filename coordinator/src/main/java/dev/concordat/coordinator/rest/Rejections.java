@@ -115,7 +115,7 @@ final class Rejections {
                         .because("Branch " + refusal.branch()
                                 + " is not a step, and the saga's timeout exceeds concordat.max-lifetime, which limits"
                                 + " how long a branch may stay prepared. Such a saga can prepare only in the turn that commits it,"
-                                + " within that turn's timeout and from feature level 12: move the write there, make it a step, or"
+                                + " within that turn's timeout: move the write there, make it a step, or"
                                 + " shorten the timeout. Nothing was decided.")
                         .withTransaction(refusal.transaction());
             case Rejection.TurnConflict conflict ->

@@ -80,12 +80,7 @@ final class SagaController {
         SagaRequest request = body == null ? new SagaRequest(null, null, null) : body;
         Duration timeout = Objects.requireNonNullElse(request.timeout(), defaultTimeout);
         return Rejections.acceptedOrThrow(coordinator.beginSaga(
-                id,
-                request.name(),
-                request.label(),
-                timeout,
-                TurnController.heartbeatOf(http, coordinator),
-                Requesters.of(http)));
+                id, request.name(), request.label(), timeout, TurnController.heartbeatOf(http), Requesters.of(http)));
     }
 
     private ResponseEntity<TransactionView> respond(HttpStatus status, GlobalTransaction saga) {

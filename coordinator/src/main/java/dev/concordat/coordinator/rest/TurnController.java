@@ -5,7 +5,6 @@ import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.transaction.Active;
 import dev.concordat.coordinator.transaction.Command;
-import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.Rejection;
@@ -68,9 +67,8 @@ final class TurnController {
             description = "The 100 that have been running longest. The process of an old one has probably died.")
     @ApiResponse(responseCode = "200", description = "the sagas, longest first")
     RunningSagas list() {
-        CoordinatorState state = coordinator.read();
-        return new RunningSagas(state.table().longestRunningSagas(MAX_LISTED).stream()
-                .map(saga -> ViewMapper.turnOf(saga, state.nodes()))
+        return new RunningSagas(coordinator.read().table().longestRunningSagas(MAX_LISTED).stream()
+                .map(ViewMapper::turnOf)
                 .toList());
     }
 
@@ -87,7 +85,7 @@ final class TurnController {
             throw Rejections.problem(new Rejection.NotASaga(found.id()));
         }
         return switch (found) {
-            case Active saga -> ViewMapper.turnOf(saga, coordinator.applied().nodes());
+            case Active saga -> ViewMapper.turnOf(saga);
             case Decided decided -> throw Rejections.problem(new Rejection.AlreadyDecided(decided));
         };
     }
@@ -130,7 +128,7 @@ final class TurnController {
                 body.claim(),
                 body.timeout(),
                 Requesters.of(http).principal(),
-                heartbeatOf(http, coordinator));
+                heartbeatOf(http));
         return viewMapper.of(TransactionController.committedOrThrow(coordinator.resume(command)));
     }
 
@@ -139,7 +137,7 @@ final class TurnController {
     @Operation(
             operationId = "cancelTurn",
             summary = "Undo the running turn of a saga, and leave the saga open",
-            description = "Only for the saga's owner, from feature level 12. Idempotent. Cancels the branches whose"
+            description = "Only for the saga's owner. Idempotent. Cancels the branches whose"
                     + " ids begin with t, the turn's number and a dot, last first, and then suspends the saga.")
     @ApiResponse(responseCode = "200", description = "the turn is cancelled, or is being cancelled")
     TransactionView cancel(@PathVariable String id, @RequestBody CancelTurnRequest body, HttpServletRequest http) {
@@ -154,10 +152,10 @@ final class TurnController {
         return viewMapper.of(TransactionController.committedOrThrow(coordinator.cancelTurn(command)));
     }
 
-    /** Returns the terms that a turn declares. Below level 12 they are ignored, as a node of 0.11.0 ignores them. */
-    static @Nullable HeartbeatTerms heartbeatOf(HttpServletRequest http, Coordinator coordinator) {
+    /** Returns the terms that a turn declares; null if it sends no heartbeats. */
+    static @Nullable HeartbeatTerms heartbeatOf(HttpServletRequest http) {
         String header = http.getHeader(HeartbeatTerms.HEADER);
-        return header == null || !coordinator.applied().nodes().canCancelTurns()
+        return header == null
                 ? null
                 : Identifiers.parse("the header " + HeartbeatTerms.HEADER, header, HeartbeatTerms::parseHeader);
     }

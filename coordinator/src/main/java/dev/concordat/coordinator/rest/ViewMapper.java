@@ -4,7 +4,6 @@ import dev.concordat.coordinator.transaction.Aborted;
 import dev.concordat.coordinator.transaction.Aborting;
 import dev.concordat.coordinator.transaction.Active;
 import dev.concordat.coordinator.transaction.Branch;
-import dev.concordat.coordinator.transaction.ClusterNodes;
 import dev.concordat.coordinator.transaction.Committed;
 import dev.concordat.coordinator.transaction.Committing;
 import dev.concordat.coordinator.transaction.Decided;
@@ -43,7 +42,7 @@ public final class ViewMapper {
         this.clock = clock;
     }
 
-    static SagaView turnOf(Active saga, ClusterNodes nodes) {
+    static SagaView turnOf(Active saga) {
         Turn turn = saga.turn();
         return new SagaView(
                 saga.id().value(),
@@ -52,7 +51,7 @@ public final class ViewMapper {
                 turn.number(),
                 turn.since().instant(),
                 instant(turn.expiresAt()),
-                nodes.canCancelTurns() ? turn.lastCancelled() : null);
+                turn.lastCancelled());
     }
 
     public TransactionView of(GlobalTransaction transaction) {

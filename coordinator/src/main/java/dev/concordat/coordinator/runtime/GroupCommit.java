@@ -1,6 +1,5 @@
 package dev.concordat.coordinator.runtime;
 
-import dev.concordat.coordinator.log.DisplayFields;
 import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.log.LogIndeterminateException;
 import dev.concordat.coordinator.log.LogRefusedException;
@@ -171,7 +170,7 @@ public final class GroupCommit implements Proposer {
             return CompletableFuture.completedFuture(new Reply.Rejected(refusal));
         }
         CompletableFuture<Reply> reply = new CompletableFuture<>();
-        if (!queue.offer(new QueuedCommand(DisplayFields.fit(command, state.nodes()), reply, System.nanoTime()))) {
+        if (!queue.offer(new QueuedCommand(command, reply, System.nanoTime()))) {
             return CompletableFuture.failedFuture(
                     new OverloadedException(MAX_QUEUED + " commands are waiting for the log"));
         }

@@ -52,10 +52,6 @@ public record BranchSpec(
         return new BranchSpec(branch, participant, callback, newVote, instance, step, name);
     }
 
-    public BranchSpec named(@Nullable String newName) {
-        return new BranchSpec(branch, participant, callback, vote, instance, step, newName);
-    }
-
     /** Returns the first id that the list uses for two different branches, or null. */
     static @Nullable BranchId findConflict(List<BranchSpec> specs) {
         TreeMap<BranchId, BranchSpec> seen = new TreeMap<>();

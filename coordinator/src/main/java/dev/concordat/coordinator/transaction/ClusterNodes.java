@@ -17,7 +17,7 @@ public record ClusterNodes(int level, TreePMap<String, ClusterNode> nodes) {
     public static final int FIRST_LEVEL = 1;
 
     /** The level from which a turn of a saga can be cancelled alone, and a long saga can commit prepared branches. */
-    public static final int TURN_CANCELLATION_LEVEL = 12;
+    static final int TURN_CANCELLATION_LEVEL = 12;
 
     /** The level from which every node can read summaries in a snapshot. */
     static final int SUMMARIES_LEVEL = 3;
@@ -58,7 +58,7 @@ public record ClusterNodes(int level, TreePMap<String, ClusterNode> nodes) {
         return nodes.get(node);
     }
 
-    public boolean canCancelTurns() {
+    boolean canCancelTurns() {
         return level >= TURN_CANCELLATION_LEVEL;
     }
 
@@ -67,7 +67,7 @@ public record ClusterNodes(int level, TreePMap<String, ClusterNode> nodes) {
     }
 
     /** Whether {@link #LABELS_LEVEL} is active. */
-    public boolean hasLabels() {
+    boolean hasLabels() {
         return level >= LABELS_LEVEL;
     }
 

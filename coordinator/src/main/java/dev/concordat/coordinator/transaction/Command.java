@@ -395,7 +395,7 @@ public sealed interface Command {
      * @param action the kind of action, as one word or two hyphenated words
      * @param subject the affected node or transaction, or null for the whole cluster
      * @param reason the reason that the operator gave
-     * @param result null for an action that the state machine has applied itself, and below feature level 12
+     * @param result null for an action that the state machine has applied itself, and in entries below feature level 12
      */
     record RecordAction(
             String operator,

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.concordat.coordinator.transaction.ActionResult;
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.ClusterNode;
-import dev.concordat.coordinator.transaction.ClusterNodes;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Label;
@@ -114,14 +113,5 @@ class LabelGoldenFilesTest {
         assertThat(read.table().newestSummaries(null, read.now(), any -> true, Label.of("trip-4712"), 10))
                 .isEmpty();
         assertThat(SnapshotBytes.of(state())).isEqualTo(golden);
-    }
-
-    @Test
-    void clusterAtLevel11WritesNoneOfThem() {
-        ClusterNodes older = ClusterNodes.of(11, List.of());
-
-        assertThat(LABELLED)
-                .map(command -> DisplayFields.fit(command, older).toString())
-                .noneMatch(text -> text.matches("(?i).*(trip-|hold-seat|OperatorAbort\\[|REFUSED).*"));
     }
 }

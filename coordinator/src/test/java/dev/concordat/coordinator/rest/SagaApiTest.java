@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests sagas through the API and the operator's commands of a running node. */
 @SequentialApplicationTests
@@ -78,6 +80,25 @@ class SagaApiTest {
                 .map(RunningNode.Response::slug)
                 .containsOnly("invalid-request");
         assertThat(post(saga, "commit", "{\"branches\":[]}").text("status")).isEqualTo("committed");
+    }
+
+    /** In a stored saga, such branches are its turns. */
+    @ParameterizedTest
+    @ValueSource(strings = {"suspended.1", "resumed.1"})
+    void rejectsTheReservedBranchIds(String id) {
+        String saga = beginSaga();
+        String marker = "{\"branch\":\"" + id + "\",\"participant\":\"shop\",\"vote\":\"read-only\"}";
+
+        assertThat(List.of(
+                        post(saga, "branches", marker),
+                        post(saga, "commit", "{\"branches\":[" + marker + "]}"),
+                        node.post("/v1/sagas/" + saga + "/suspend", "{\"turn\":0,\"branches\":[" + marker + "]}")))
+                .allSatisfy(response -> {
+                    assertThat(response.slug()).isEqualTo("invalid-request");
+                    assertThat(response.text("detail")).contains(id + " is reserved");
+                });
+        assertThat(node.get("/v1/sagas/" + saga).text("state")).isEqualTo("running");
+        assertThat(post(saga, "abort", "{}").text("status")).isEqualTo("aborted");
     }
 
     @Test

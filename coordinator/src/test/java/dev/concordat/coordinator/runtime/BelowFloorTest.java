@@ -36,8 +36,8 @@ class BelowFloorTest {
     @BeforeEach
     void announce() {
         coordinator.announce(new ClusterNode("n1", "http://n1", FeatureLevels.FLOOR, "0.12.0"));
-        coordinator.announce(new ClusterNode("n2", "http://n2", 10, "0.9.0"));
-        coordinator.raiseLevel(10, List.of("n1", "n2"));
+        coordinator.announce(new ClusterNode("n2", "http://n2", 11, "0.11.0"));
+        coordinator.raiseLevel(11, List.of("n1", "n2"));
     }
 
     @Test
@@ -45,8 +45,8 @@ class BelowFloorTest {
         assertThatThrownBy(() -> fixture.commit(id, RuntimeFixture.branch("1", null)))
                 .isInstanceOf(LevelTooLowException.class)
                 .hasMessageContainingAll(
-                        "is at feature level 10, and level 11 is required",
-                        "Upgrade n2 (version 0.9.0, up to level 10), or remove");
+                        "is at feature level 11, and level 12 is required",
+                        "Upgrade n2 (version 0.11.0, up to level 11), or remove");
         assertThat(fixture.voting.requests).isEmpty();
         assertThat(coordinator.applied().table().find(id)).isNull();
     }

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /**
  * Reads the branches that hold messages in one database's outbox. Finished ones have a fence row like any other branch.
  *
- * @param cluster the audited cluster, which is assumed for the rows of older starters that name none
+ * @param cluster the audited cluster, which is assumed for the stored rows that name none
  */
 record OutboxReader(String database, DatabaseUrl url, String cluster, ReadLimits limits) {
 

@@ -51,7 +51,7 @@ final class HttpGateway implements Gateway {
     /** A separate mapper, because participants' responses are not parsed as strictly as REST requests. */
     private static final JsonMapper JSON = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            // Omit null fields: older and third-party participants do not know the instance field.
+            // Omit null fields: participants in other languages may not know the instance field.
             .changeDefaultPropertyInclusion(defaults -> JsonInclude.Value.ALL_NON_NULL)
             .build();
 
