@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.util.Properties;
 import java.util.stream.Stream;
 
-/** Provides Concordat's version with the commit that it was built from, such as {@code 0.11.0+1a2b3c4d}. */
+/** Provides Concordat's version with the commit that it was built from, such as {@code 0.13.0+1a2b3c4d}. */
 public final class BuildVersion {
 
     private static final String UNKNOWN = "unknown";

@@ -1,5 +1,6 @@
 package dev.concordat.protocol.internal;
 
+import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -24,7 +25,7 @@ public record ListenerReport(List<ListeningCall> finished, List<ListeningCall> a
     /** Returns the calls in a transaction's branch list whose callees will report their listeners. */
     public static List<ListeningCall> announcedBy(TransactionId transaction, List<BranchRequest> branches) {
         return branches.stream()
-                .filter(branch -> OutcomeMarker.isReported(branch.branch()))
+                .filter(branch -> OutcomeMarker.isMarker(new BranchId(branch.branch())))
                 .map(branch -> new ListeningCall(transaction.value(), branch.branch()))
                 .toList();
     }

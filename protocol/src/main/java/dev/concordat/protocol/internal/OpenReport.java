@@ -13,17 +13,6 @@ public record OpenReport(String participant, String instance, List<OpenTransacti
     public static final int MAX_TRANSACTIONS = 100;
     public static final int MAX_HOLDERS = 16;
 
-    /** Returns this report as coordinators of version 0.11 accept it. */
-    public OpenReport withoutLabels() {
-        return new OpenReport(
-                participant,
-                instance,
-                transactions.stream()
-                        .map(open ->
-                                new OpenTransaction(open.transaction(), open.initiator(), open.name(), open.holders()))
-                        .toList());
-    }
-
     /**
      * One open transaction.
      *

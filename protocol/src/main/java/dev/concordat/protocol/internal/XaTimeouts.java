@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * Stores the timeout of an XA branch in the last three digits of its fence row's {@code created_at}: an exponent and two digits,
- * so that 330 is 30 * 10^3 ms. Older starters would ignore a longer XA name, and a new column would need an {@code ALTER TABLE},
+ * so that 330 is 30 * 10^3 ms. The format of stored XA names is fixed, and a new column would need an {@code ALTER TABLE},
  * which prepared branches block. The format is durable: it must never change.
  */
 public final class XaTimeouts {

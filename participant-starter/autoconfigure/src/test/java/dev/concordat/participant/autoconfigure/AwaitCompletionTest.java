@@ -137,11 +137,8 @@ class AwaitCompletionTest {
         assertThat(listenerQueries(pending, reported, "concordat.await-completion=0s"))
                 .isZero();
         assertThat(listenerQueries(pending, Bookings::byDefault)).isZero();
-        assertThat(listenerQueries(pending, bookings -> bookings.withListeners("00k3x9ab")))
-                .as("a callee of 0.11.0")
-                .isZero();
         assertThat(listenerQueries(new StubCoordinator.Response(404, "{}"), reported))
-                .as("a coordinator of 0.11.0")
+                .as("a proxy that does not forward the path")
                 .isOne();
     }
 

@@ -54,7 +54,7 @@ public final class HeldRows implements ParticipantResource {
         this.incomplete = incomplete;
     }
 
-    /** Differs from that of {@link LegacyHeldRows}, so that an older instance leaves these branches to one that writes evidence. */
+    /** Differs from that of {@link LegacyHeldRows}, whose stored branches have no fence row as evidence. */
     @Override
     public String name() {
         return "outbox2";

@@ -758,7 +758,7 @@ abstract class IdempotencyCases {
         assertThat(runs).hasValue(2);
     }
 
-    /** A caller without a principal reads and writes the same row as an instance of 0.11.0. */
+    /** A caller without a principal reads and writes the same row as releases without owners did. */
     @Test
     void callerWithoutAPrincipalRepeatsAUsersCallAndViceVersa() {
         payAs("ada");

@@ -10,13 +10,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Queries the coordinators' list of participants, and reports an instance's open transactions. */
 public final class ParticipantDirectory {
 
     private static final int OK = 200;
-    private static final int BAD_REQUEST = 400;
 
     private final CoordinatorTransport transport;
 
@@ -57,16 +55,7 @@ public final class ParticipantDirectory {
 
     /** Sends the report to every node, because each has its own console. */
     public void report(OpenReport report) {
-        AtomicBoolean repeated = new AtomicBoolean();
-        transport.broadcast(OpenReport.PATH, Json.wire().write(report), Duration.ofSeconds(1), result -> {
-            // During a rolling upgrade, a node may not know labels yet.
-            if (result instanceof RequestResult.Responded response
-                    && response.status() == BAD_REQUEST
-                    && !report.equals(report.withoutLabels())
-                    && !repeated.getAndSet(true)) {
-                report(report.withoutLabels());
-            }
-        });
+        transport.broadcast(OpenReport.PATH, Json.wire().write(report), Duration.ofSeconds(1), _ -> {});
     }
 
     /**

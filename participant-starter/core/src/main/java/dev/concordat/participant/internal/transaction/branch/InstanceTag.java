@@ -5,11 +5,11 @@ import java.util.regex.Pattern;
 
 /**
  * The end of an instance's name, which shows its participant. The name of a held PostgreSQL session has no other room for
- * that, and older starters must still find the whole end of the instance's name there.
+ * that, and ends with the end of the instance's name.
  */
 public final class InstanceTag {
 
-    /** Older starters end their names with hexadecimal digits only. */
+    /** A name that was too long for a tag does not match, and may belong to any participant. */
     private static final Pattern TAGGED = Pattern.compile(".*p[0-9a-f]{8}");
 
     private static final int MAX_NAME_LENGTH = 128;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between the keys inside the starter, which omit the default cluster, and those that resources store, which must survive
- * a change of the default. The standard cluster stays unnamed while it is the default, so that older starters find the same keys.
+ * a change of the default. The standard cluster stays unnamed while it is the default, so that it matches the keys that are already stored.
  */
 public record StoredKeys(Supplier<Clusters> clusters) {
 
@@ -60,7 +60,7 @@ public record StoredKeys(Supplier<Clusters> clusters) {
     }
 
     /**
-     * Older starters omitted any default cluster. The wrong cluster would abort a committed branch, so all others must first deny a
+     * A stored key without a cluster may belong to any cluster that was once the default. The wrong cluster would abort a committed branch, so all others must first deny a
      * commit. These inquiries decide nothing.
      */
     private static Optional<Cluster> ownerOfUnnamed(BranchKey key, Clusters all) {

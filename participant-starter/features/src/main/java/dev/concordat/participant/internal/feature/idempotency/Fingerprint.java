@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The hashes of a call's arguments, which are equal in every process. They are stored, so neither format may change.
  *
- * <p>The first format is in the column {@code arguments_hash}, where older starters compare it. It cannot describe an entity or a
+ * <p>The first format is in the column {@code arguments_hash}, which is all that running calls and some stored rows have. It cannot describe an entity or a
  * cycle in linear time, and includes fields with default values. The second one is stored with the result, and decides if it is there.
  */
 final class Fingerprint {
@@ -127,7 +127,7 @@ final class Fingerprint {
                 .allMatch(mark -> own.contains(mark) == stored.contains(mark));
     }
 
-    /** Compares with the row of a running call or of an older starter. Arguments that the column cannot describe match. */
+    /** Compares with a row that has no second format, such as that of a running call. Arguments that the column cannot describe match. */
     boolean matchesColumn(String stored) {
         if (firstFormat == null || firstFormat.equals(stored)) {
             return true;

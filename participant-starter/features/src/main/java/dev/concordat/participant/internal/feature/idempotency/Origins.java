@@ -17,8 +17,8 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Tells apart the operations that share a default name. The name cannot include more, because older instances would then look for a
- * key in another row. Thread-safe.
+ * Tells apart the operations that share a default name. The name cannot include more, because it selects the row of each
+ * stored key. Thread-safe.
  */
 final class Origins {
 

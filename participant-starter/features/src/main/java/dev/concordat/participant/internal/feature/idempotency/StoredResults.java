@@ -50,7 +50,7 @@ final class StoredResults {
      * @param value the JSON text of the result, or of a response's body; absent for null
      * @param type see {@link RuntimeTypes}; absent if the type is declared
      * @param exception the class of an exception despite which the transaction committed
-     * @param request absent if an older starter stored the result; such a starter ignores it
+     * @param request absent in the results that early releases have stored
      */
     record Content(
             @Nullable String value,

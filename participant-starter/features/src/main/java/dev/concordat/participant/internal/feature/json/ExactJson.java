@@ -25,7 +25,7 @@ public final class ExactJson {
 
     /**
      * The application's mapper, and the fallbacks for values that it would change. A stored text begins with as many spaces as its
-     * mapper's index, so it is still JSON for an older starter. The order is part of the stored format. The text ends with its
+     * mapper's index, so it is still JSON. The order is part of the stored format. The text ends with its
      * {@link StoredSchema}, which is whitespace too.
      */
     private final List<Mappers> mappers;
@@ -109,7 +109,7 @@ public final class ExactJson {
                             value == null ? null : PersistenceContexts.proxies().unproxy(value);
                     writer.get().write(plain, writtenType(i, type), out);
                     String text = out.toString();
-                    // An older starter reads the text with this mapper.
+                    // Stricter than the mapper of read(), which tolerates missing and unknown fields.
                     Json json = variants.plain().get();
                     difference = difference(json, name, value, json.readNullable(text, type));
                     if (difference.isEmpty()) {

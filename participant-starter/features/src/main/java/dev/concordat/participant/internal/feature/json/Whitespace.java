@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.zip.DeflaterInputStream;
 import java.util.zip.InflaterInputStream;
 
-/** Encodes bytes as JSON's whitespace, which is all that an older starter accepts after a stored value. The encoding is part of the stored format. */
+/** Encodes bytes as JSON's whitespace, so that a stored value with a schema is still JSON. The encoding is part of the stored format. */
 final class Whitespace {
 
     private static final String DIGITS = " \t\n\r";

@@ -100,9 +100,7 @@ final class SagaClient {
     }
 
     Reply enlist(TransactionId saga, BranchRequest branch) {
-        Reply reply = send("POST", PATH + saga + "/branches", json.write(branch));
-        // During a rolling upgrade, a node may not know the names of steps yet.
-        return reply.status() == 400 && branch.name() != null ? enlist(saga, branch.named(null)) : reply;
+        return send("POST", PATH + saga + "/branches", json.write(branch));
     }
 
     Reply find(TransactionId saga) {

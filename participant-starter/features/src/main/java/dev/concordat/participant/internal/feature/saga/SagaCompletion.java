@@ -75,7 +75,7 @@ final class SagaCompletion implements Completion {
 
     /** Adds a read-only branch unless one has this turn's prefix, by which the coordinators reject the decision of a cancelled turn. */
     private List<BranchRequest> namingTheTurn(List<BranchRequest> branches) {
-        if (claim == null || !claim.isCancellable() || claim.earlier().count() >= Limits.MAX_BRANCHES) {
+        if (claim == null || claim.earlier().count() >= Limits.MAX_BRANCHES) {
             return branches;
         }
         String prefix = claim.prefix().value() + ".";

@@ -136,8 +136,7 @@ public final class Sagas implements TransactionFeature {
 
     /** Returns the scope of a suspended saga, which no other request can resume until it is suspended again. */
     private BranchScope resume(TransactionId id, BranchScope request, GlobalTransactionOptions options) {
-        Suspensions.Claim claim =
-                new TurnClaims(clusters, this::termsIn).claim(id, request.timeLeft(), options.onFailure());
+        Suspensions.Claim claim = new TurnClaims(clusters, this::termsIn).claim(id, request.timeLeft());
         BranchScope scope = new BranchScope(
                 id,
                 BranchRegistry.ofResumedSaga(

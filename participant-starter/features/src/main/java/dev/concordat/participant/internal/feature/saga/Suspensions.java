@@ -34,7 +34,6 @@ final class Suspensions {
     /**
      * The right to continue a saga, with branch ids below {@code prefix}.
      *
-     * @param isCancellable whether the coordinators can cancel the turn alone
      * @param heartbeat the terms that the turn has declared, or null
      */
     record Claim(
@@ -43,7 +42,6 @@ final class Suspensions {
             BranchId prefix,
             EarlierBranches earlier,
             ResumeRequest turn,
-            boolean isCancellable,
             @Nullable HeartbeatTerms heartbeat) {}
 
     /**

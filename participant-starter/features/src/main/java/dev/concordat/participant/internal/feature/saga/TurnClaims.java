@@ -4,7 +4,6 @@ import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.SagaAbortedException;
 import dev.concordat.participant.SagaNotSuspendedException;
 import dev.concordat.participant.SagaNotSuspendedException.State;
-import dev.concordat.participant.TurnFailure;
 import dev.concordat.participant.internal.coordinator.cluster.Cluster;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.feature.lock.PlaceholderBranches;
@@ -63,14 +62,14 @@ public final class TurnClaims {
                 .anyMatch(latest -> latest.isProblem("transaction-decided") || isIn(SagaView.SUSPENDED, latest));
     }
 
-    Claim claim(TransactionId id, Duration timeout, TurnFailure onFailure) {
+    Claim claim(TransactionId id, Duration timeout) {
         long start = System.nanoTime();
         boolean checkedTimeout = false;
         while (true) {
             FoundSaga found = findActive(id);
             SagaClient.Reply latest = new SagaClient(found.cluster()).findTurn(id);
             if (isAccepted(id, latest) && isIn(SagaView.SUSPENDED, latest) && !isOverdue(found)) {
-                Optional<Claim> claim = tryClaim(id, found.cluster(), latest.body(), timeout, onFailure);
+                Optional<Claim> claim = tryClaim(id, found.cluster(), latest.body(), timeout);
                 if (claim.isPresent()) {
                     return claim.get();
                 }
@@ -113,17 +112,9 @@ public final class TurnClaims {
         return Instant.parse(found.view().path("deadline").asString("")).isBefore(Instant.now());
     }
 
-    private Optional<Claim> tryClaim(
-            TransactionId id, Cluster cluster, JsonValue latest, Duration timeout, TurnFailure onFailure) {
-        boolean cancellable = latest.hasNonNull("lastCancelled");
-        if (onFailure == TurnFailure.SUSPEND && !cancellable) {
-            throw notResumed(
-                    id,
-                    State.UNAVAILABLE,
-                    "onFailure = SUSPEND needs feature level 12. Start every coordinator with version 0.12.0 or later");
-        }
+    private Optional<Claim> tryClaim(TransactionId id, Cluster cluster, JsonValue latest, Duration timeout) {
         SagaClient coordinators = new SagaClient(cluster);
-        HeartbeatTerms heartbeat = cancellable ? heartbeats.apply(cluster) : null;
+        HeartbeatTerms heartbeat = heartbeats.apply(cluster);
         ResumeRequest turn = request(latest.path("turn").asInt(0) + 1, timeout);
         SagaClient.Reply reply = coordinators.resume(id, turn, heartbeat);
         if (reply.isUncertain()) {
@@ -139,7 +130,6 @@ public final class TurnClaims {
                 prefixOfTurn(reply.body(), turn.turn()),
                 earlierBranches(reply.body()),
                 turn,
-                cancellable,
                 heartbeat));
     }
 

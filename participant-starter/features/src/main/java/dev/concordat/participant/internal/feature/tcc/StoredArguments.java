@@ -8,7 +8,7 @@ import java.util.List;
  * The content of the column {@code arguments}: an array with the JSON text of each argument. A thread context follows as one more
  * element, so that a starter that cannot restore it rejects the record and leaves it to a newer instance.
  *
- * @param context the captured values; empty if the try had none, or an older starter ran it
+ * @param context the captured values; empty if the try had none, or was stored without them
  */
 record StoredArguments(List<String> texts, List<ContextValue> context) {
 

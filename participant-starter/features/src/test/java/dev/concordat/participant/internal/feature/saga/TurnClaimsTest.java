@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.concordat.participant.SagaNotSuspendedException;
-import dev.concordat.participant.TurnFailure;
 import dev.concordat.participant.internal.coordinator.client.TestClients;
 import dev.concordat.participant.testapp.TestDefaults;
 import dev.concordat.protocol.ResumeRequest;
@@ -34,7 +33,6 @@ class TurnClaimsTest {
 
     private final Map<String, String> requests = new ConcurrentHashMap<>();
 
-    private TurnFailure onFailure = TurnFailure.ABORT_SAGA;
     private volatile Instant deadline = Instant.now().plusSeconds(3_600);
 
     @Test
@@ -44,15 +42,6 @@ class TurnClaimsTest {
         ResumeRequest resume = Json.wire().read(requests.getOrDefault("resume", ""), ResumeRequest.class);
         assertThat(Json.wire().read(requests.getOrDefault("suspend", ""), SuspendRequest.class))
                 .isEqualTo(new SuspendRequest(5, resume.claim(), null));
-    }
-
-    @Test
-    void refusesATurnThatMustFailAloneBelowLevel12() throws IOException {
-        onFailure = TurnFailure.SUSPEND;
-
-        assertClaimIsUnavailable();
-
-        assertThat(requests).containsOnlyKeys(SAGA.value());
     }
 
     @Test
@@ -76,7 +65,7 @@ class TurnClaimsTest {
                             TestClients.of(TestClients.settings(List.of(url), null, LIMIT, LIMIT, LIMIT))),
                     cluster -> null);
 
-            assertThatThrownBy(() -> claims.claim(SAGA, LIMIT, onFailure))
+            assertThatThrownBy(() -> claims.claim(SAGA, LIMIT))
                     .isInstanceOfSatisfying(
                             SagaNotSuspendedException.class,
                             refused ->
