@@ -96,7 +96,9 @@ final class BackupController {
                     try {
                         BackupCodec.write(header, state, new BufferedOutputStream(out, BUFFER_BYTES));
                     } catch (IOException brokenOff) {
-                        attempt.end(ActionResult.Kind.FAILED, "The download broke off.");
+                        // Spring interrupts this thread when the client disconnects, which would abandon the write.
+                        Thread.startVirtualThread(
+                                () -> attempt.end(ActionResult.Kind.FAILED, "The download broke off."));
                         throw brokenOff;
                     }
                     attempt.end(ActionResult.Kind.DONE, null);

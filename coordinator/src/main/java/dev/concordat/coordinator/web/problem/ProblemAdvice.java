@@ -14,7 +14,10 @@ import java.io.IOException;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
+import org.apache.catalina.connector.ClientAbortException;
+import org.apache.coyote.CloseNowException;
 import org.apache.tomcat.util.http.InvalidParameterException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.http.HttpHeaders;
@@ -54,18 +57,28 @@ public final class ProblemAdvice {
         this.writer = writer;
     }
 
-    /** The client has disconnected, so no response can be sent. */
-    @ExceptionHandler
-    void handle(AsyncRequestNotUsableException disconnect) {
-        LOGGER.atDebug().setCause(disconnect).log("The client closed the connection");
-    }
-
     @ExceptionHandler
     void handle(Exception failure, HttpServletRequest request, HttpServletResponse response) throws IOException {
+        if (isClientDisconnect(failure)) {
+            LOGGER.atDebug().setCause(failure).log("The client closed the connection");
+            return;
+        }
         if (failure instanceof HttpRequestMethodNotSupportedException method && method.getSupportedMethods() != null) {
             response.setHeader(HttpHeaders.ALLOW, String.join(", ", method.getSupportedMethods()));
         }
         writer.write(problemOf(failure), request, response);
+    }
+
+    /**
+     * Only the connection of the request throws these types. Spring's {@code DisconnectedClientHelper} also accepts any "Broken pipe"
+     * or {@code EOFException}, which would hide a failed connection to the history database or to another node.
+     */
+    private static boolean isClientDisconnect(@Nullable Throwable failure) {
+        return switch (failure) {
+            case null -> false;
+            case AsyncRequestNotUsableException _, ClientAbortException _, CloseNowException _ -> true;
+            default -> isClientDisconnect(failure.getCause());
+        };
     }
 
     /** Maps a failure to the problem that the client receives. */
