@@ -1571,7 +1571,8 @@ paths:
       - name: Concordat-Receipts
         in: header
         description: "For each held branch, the sum of receipts that its vote must\
-          \ have"
+          \ have. With Prefer: receipts=required, a vote with a sum aborts if its\
+          \ branch is missing here"
         schema:
           type: string
       - name: id

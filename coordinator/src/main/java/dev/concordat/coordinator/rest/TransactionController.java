@@ -28,6 +28,8 @@ import dev.concordat.protocol.CommitRequest;
 import dev.concordat.protocol.FinishesHeader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
+import dev.concordat.protocol.internal.PreferHeader;
+import dev.concordat.protocol.internal.ReceiptTotals;
 import dev.concordat.protocol.internal.ReceiptsHeader;
 import dev.concordat.protocol.internal.TicketContext;
 import io.swagger.v3.oas.annotations.Operation;
@@ -41,6 +43,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -148,7 +151,9 @@ final class TransactionController {
                     @Parameter(
                             name = ReceiptsHeader.NAME,
                             in = ParameterIn.HEADER,
-                            description = "For each held branch, the sum of receipts that its vote must have",
+                            description =
+                                    "For each held branch, the sum of receipts that its vote must have. With"
+                                            + " Prefer: receipts=required, a vote with a sum aborts if its branch is missing here",
                             schema = @Schema(type = "string")))
     @ApiResponse(
             responseCode = "200",
@@ -181,12 +186,14 @@ final class TransactionController {
         // A client that sends this header repeats the request for as long as it wants to wait.
         boolean awaitsDelivery = AwaitHeader.COMPLETION.equals(http.getHeader(AwaitHeader.NAME));
         Duration await = awaitsDelivery || "decision".equals(request.await()) ? Duration.ZERO : awaitLimit.duration();
+        List<String> preferences = Collections.list(http.getHeaders(PreferHeader.NAME));
         CommitSpec commitSpec = new CommitSpec(
                         transaction,
                         branchConverter.convert(request.branches()),
                         effectiveTimeout(request.timeout()),
                         await)
-                .withReceipts(parseReceipts(receipts))
+                .withReceipts(new ReceiptTotals(
+                        parseReceipts(receipts), PreferHeader.contains(preferences, PreferHeader.RECEIPTS_REQUIRED)))
                 .withCalls(request.calls());
         String finisher = http.getHeader(FinishesHeader.NAME);
         if (awaitsDelivery || !await.isZero()) {
@@ -197,7 +204,8 @@ final class TransactionController {
         PendingCall<Reply> pending = awaitsDelivery
                 ? deliveryWatch.watch(transaction, () -> coordinator.beginCommit(commitSpec, requester, sharedVotes))
                 : coordinator.beginCommit(commitSpec, requester, sharedVotes);
-        Function<GlobalTransaction, Object> view = MinimalView.isPreferred(http) ? MinimalView::of : viewMapper::of;
+        Function<GlobalTransaction, Object> view =
+                PreferHeader.contains(preferences, PreferHeader.MINIMAL) ? MinimalView::of : viewMapper::of;
         return pending.map(reply -> view.apply(committedOrThrow(
                 reply,
                 request.calls() == null

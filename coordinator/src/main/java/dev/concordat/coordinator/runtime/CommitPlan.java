@@ -14,7 +14,7 @@ import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.internal.AbortPrefix;
-import dev.concordat.protocol.internal.ReceiptsHeader;
+import dev.concordat.protocol.internal.ReceiptTotals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -209,13 +209,10 @@ final class CommitPlan {
     private RoundResult checkReceipts(RoundResult round) {
         if (round instanceof RoundResult.Unanimous unanimous) {
             SortedMap<BranchId, Vote> votes = unanimous.votes();
+            ReceiptTotals totals = commitSpec.receipts().withReported(reportedReceipts);
             for (BranchId branch : votes.keySet()) {
-                Optional<String> mismatch = ReceiptsHeader.findMismatch(
-                        branch,
-                        reportedReceipts.getOrDefault(
-                                branch, commitSpec.receipts().get(branch)),
-                        votes.get(branch),
-                        unanimous.details().get(branch));
+                Optional<String> mismatch = totals.findMismatch(
+                        branch, votes.get(branch), unanimous.details().get(branch));
                 if (mismatch.isPresent()) {
                     return new RoundResult.Failed(
                             AbortReason.VOTE_REFUSED, AbortPrefix.LOST_CALL.format(mismatch.get()), votes);

@@ -2,13 +2,12 @@ package dev.concordat.coordinator.runtime;
 
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
-import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.Origin;
+import dev.concordat.protocol.internal.ReceiptTotals;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public record CommitSpec(
         TransactionId id,
         List<BranchSpec> branches,
-        Map<BranchId, Long> receipts,
+        ReceiptTotals receipts,
         Duration votingTimeout,
         Duration awaitCompletion,
         @Nullable String owner,
@@ -37,16 +36,15 @@ public record CommitSpec(
         @Nullable Origin origin) {
     public CommitSpec {
         branches = List.copyOf(branches);
-        receipts = Map.copyOf(receipts);
     }
 
     /** Creates a request without receipts, owner, operator, trace or origin. */
     public CommitSpec(TransactionId id, List<BranchSpec> branches, Duration votingTimeout, Duration awaitCompletion) {
-        this(id, branches, Map.of(), votingTimeout, awaitCompletion, null, null, null, null, null);
+        this(id, branches, ReceiptTotals.UNCHECKED, votingTimeout, awaitCompletion, null, null, null, null, null);
     }
 
     /** Returns a copy with the given receipts. */
-    public CommitSpec withReceipts(Map<BranchId, Long> totals) {
+    public CommitSpec withReceipts(ReceiptTotals totals) {
         return new CommitSpec(
                 id, branches, totals, votingTimeout, awaitCompletion, owner, operator, trace, calls, origin);
     }

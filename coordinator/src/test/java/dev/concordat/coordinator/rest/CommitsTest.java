@@ -328,6 +328,36 @@ class CommitsTest {
     }
 
     @Test
+    void requiredReceiptsAbortOnlyAHolderThatIssuesThem() throws IOException {
+        try (FixedResultParticipant issuing = new FixedResultParticipant("prepared", "receipts=00000000000000ff");
+                FixedResultParticipant plain = new FixedResultParticipant("prepared", "")) {
+            String atIssuing = heldBy("issuing", issuing.url());
+            String[] required = {"Prefer", "return=minimal, receipts=required"};
+
+            Response lost = commitAlone(atIssuing, required);
+
+            assertThat(lost.status()).isEqualTo(409);
+            assertThat(lost.text("detail")).startsWith("lost-call: ").contains("forward the header Concordat-Receipts");
+            assertThat(commitAlone(heldBy("plain", plain.url()), required).status())
+                    .isEqualTo(200);
+            assertThat(commitAlone(atIssuing).status()).isEqualTo(200);
+            withPunctualVotes(() -> {
+                String batch = "{\"requestVotes\":true,\"commits\":[" + one(node.newId(), atIssuing) + ","
+                        + withReceipts(one(node.newId(), atIssuing), "00000000000000ff") + "]}";
+                JsonNode answers =
+                        post("/v1/commits", batch, "talker", required).json().path("answers");
+
+                assertThat(statuses(answers.valueStream().toList())).containsExactly(409, 200);
+            });
+        }
+    }
+
+    private static Response commitAlone(String branches, String... headers) {
+        String body = "{\"await\":\"decision\",\"branches\":" + branches + "}";
+        return post("/v1/transactions/" + node.newId() + "/commit", body, "talker", headers);
+    }
+
+    @Test
     void branchWithoutAVoteIsRejectedUnlessVotesAreRequested() {
         String commit = one(node.newId(), PREPARED.replace("\"vote\":\"prepared\"", "\"instance\":\"i-1\""));
 

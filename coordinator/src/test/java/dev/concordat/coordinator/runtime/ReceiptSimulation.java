@@ -14,10 +14,10 @@ import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.ReceiptTotals;
 import dev.concordat.protocol.internal.ReceiptsHeader;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +45,7 @@ final class ReceiptSimulation {
         SENDS_NO_TOTALS("S31"),
         COUNTS_EXECUTIONS("S31"),
         MARKS_NO_SAVEPOINT("S31"),
-        TAKES_UNKNOWN_AS_ZERO("Needless abort");
+        REQUIRES_NO_RECEIPTS("S31");
 
         final String violates;
 
@@ -56,7 +56,8 @@ final class ReceiptSimulation {
 
     enum Result {
         COMMITTED,
-        COMMITTED_WITHOUT_RECEIPTS,
+        COMMITTED_WITHOUT_ANY_SUM,
+        RECEIPTS_LOST,
         MISMATCH_AT_THE_COORDINATOR,
         MISMATCH_AT_THE_INITIATOR,
         SUM_FORGOTTEN,
@@ -129,10 +130,7 @@ final class ReceiptSimulation {
             caller.registry.calls().recordErrorResponse(call, response.branches());
             return;
         }
-        Map<BranchId, Long> sums = new HashMap<>(ReceiptsHeader.parse(response.receipts(), call));
-        if (mutant == Mutant.TAKES_UNKNOWN_AS_ZERO) {
-            sums.putIfAbsent(HELD, 0L);
-        }
+        Map<BranchId, Long> sums = ReceiptsHeader.parse(response.receipts(), call);
         caller.registry.calls().recordResponse(call, response.branches(), sums);
         caller.accepted.addAll(response.from().accepted);
         caller.lacksReceipts |= response.from().lacksReceipts;
@@ -197,7 +195,7 @@ final class ReceiptSimulation {
         if (!succeeded) {
             return new Response(execution, false, registry.sealAndReportFailure(List.of()), null);
         }
-        execution.lacksReceipts |= older && !execution.accepted.isEmpty();
+        execution.lacksReceipts |= older && !registry.heldBranches().isEmpty();
         return new Response(
                 execution,
                 true,
@@ -227,7 +225,12 @@ final class ReceiptSimulation {
             // After a leader change the round is repeated, and a restarted holder no longer has its sum.
             boolean forgotten = oneIn(10);
             if (commits(registry, forgotten ? Map.of() : Map.of(HELD, sum))) {
-                checkCommit(initiator);
+                if (forgotten && initiator.lacksReceipts) {
+                    // Such a holder cannot be told from one that issues no receipts.
+                    result = Result.COMMITTED_WITHOUT_ANY_SUM;
+                } else {
+                    checkCommit(initiator);
+                }
             } else if (forgotten) {
                 result = Result.SUM_FORGOTTEN;
             } else {
@@ -237,11 +240,14 @@ final class ReceiptSimulation {
     }
 
     private boolean commits(BranchRegistry initiator, Map<BranchId, String> details) {
-        String header = mutant == Mutant.SENDS_NO_TOTALS ? null : ReceiptsHeader.format(initiator.receipts(), null);
+        ReceiptTotals totals =
+                mutant == Mutant.SENDS_NO_TOTALS ? ReceiptTotals.UNCHECKED : initiator.receiptsForCommit();
+        String header = ReceiptsHeader.format(totals.sums(), null);
+        boolean required = totals.required() && mutant != Mutant.REQUIRES_NO_RECEIPTS;
         List<BranchSpec> branches = List.of(new BranchSpec(HELD, HOLDER, null, null, "i-1", false));
         CommitPlan plan = new CommitPlan(
                 new CommitSpec(ID, branches, Duration.ofSeconds(5), Duration.ZERO)
-                        .withReceipts(ReceiptsHeader.parse(header, null)),
+                        .withReceipts(new ReceiptTotals(ReceiptsHeader.parse(header, null), required)),
                 0);
         plan.start();
         assertThat(plan.onRead(CoordinatorState.empty(), NOW)).isInstanceOf(CommitPlan.Step.RequestVotes.class);
@@ -251,15 +257,15 @@ final class ReceiptSimulation {
     }
 
     private void checkCommit(Context initiator) {
-        result = initiator.lacksReceipts ? Result.COMMITTED_WITHOUT_RECEIPTS : Result.COMMITTED;
-        if (!initiator.lacksReceipts && !initiator.accepted.equals(Set.copyOf(kept))) {
+        result = Result.COMMITTED;
+        if (!initiator.accepted.equals(Set.copyOf(kept))) {
             throw new AssertionError("S31: the branch commits other executions than the accepted ones");
         }
     }
 
     private void checkAbort(Context initiator, Result mismatch) {
-        result = mismatch;
-        if (initiator.accepted.equals(Set.copyOf(kept))) {
+        result = initiator.lacksReceipts ? Result.RECEIPTS_LOST : mismatch;
+        if (!initiator.lacksReceipts && initiator.accepted.equals(Set.copyOf(kept))) {
             throw new AssertionError("Needless abort: the branch has kept exactly the accepted executions");
         }
     }

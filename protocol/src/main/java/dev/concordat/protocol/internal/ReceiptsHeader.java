@@ -1,11 +1,9 @@
 package dev.concordat.protocol.internal;
 
 import dev.concordat.protocol.BranchId;
-import dev.concordat.protocol.Vote;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +21,11 @@ public final class ReceiptsHeader {
     /** The start of the text of such an abort, because the log has no reason of that name. */
     public static final String MISMATCH_PREFIX = AbortPrefix.LOST_CALL.format("");
 
+    /** The fix for receipts that do not arrive. */
+    public static final String REMEDY =
+            "Make every proxy forward the header " + NAME + ", and every service on the way add it up";
+
+    private static final String VOTE_PREFIX = "receipts=";
     private static final HexFormat HEX = HexFormat.of();
     private static final int DIGITS = 16;
 
@@ -62,20 +65,11 @@ public final class ReceiptsHeader {
 
     /** Returns the detail of a holder's vote. The coordinators relay it unread. */
     public static String voteDetail(long sum) {
-        return "receipts=" + HEX.toHexDigits(sum);
+        return VOTE_PREFIX + HEX.toHexDigits(sum);
     }
 
-    /**
-     * Returns why a branch with this vote must not commit, if its holder has kept other executions than the accepted ones. A vote
-     * without a sum does not match, because it may be the repeat of one that did not. A read-only branch has never written.
-     *
-     * @param total the initiator's sum; null if it is unknown
-     */
-    public static Optional<String> findMismatch(
-            BranchId branch, @Nullable Long total, @Nullable Vote vote, @Nullable String detail) {
-        return total == null || vote != Vote.PREPARED || voteDetail(total).equals(detail)
-                ? Optional.empty()
-                : Optional.of("the receipts of held branch " + branch + " do not match the responses that the initiator"
-                        + " received, as when a proxy or HTTP client repeats a call and discards a response");
+    /** Whether a vote with this detail comes from a holder that issues receipts. */
+    static boolean hasSum(@Nullable String voteDetail) {
+        return voteDetail != null && voteDetail.startsWith(VOTE_PREFIX);
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.concordat.protocol.BranchId;
-import dev.concordat.protocol.Vote;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,17 +41,5 @@ class ReceiptsHeaderTest {
             })
     void rejectsAMalformedValue(String value) {
         assertThatIllegalArgumentException().isThrownBy(() -> ReceiptsHeader.parse(value, null));
-    }
-
-    @Test
-    void onlyAPreparedVoteWithAKnownTotalNeedsTheSameSum() {
-        String seven = ReceiptsHeader.voteDetail(7);
-
-        assertThat(ReceiptsHeader.findMismatch(HELD, 7L, Vote.PREPARED, seven)).isEmpty();
-        assertThat(ReceiptsHeader.findMismatch(HELD, 8L, Vote.PREPARED, seven)).isPresent();
-        assertThat(ReceiptsHeader.findMismatch(HELD, 0L, Vote.PREPARED, null)).isPresent();
-        assertThat(ReceiptsHeader.findMismatch(HELD, null, Vote.PREPARED, seven))
-                .isEmpty();
-        assertThat(ReceiptsHeader.findMismatch(HELD, 8L, Vote.READ_ONLY, null)).isEmpty();
     }
 }

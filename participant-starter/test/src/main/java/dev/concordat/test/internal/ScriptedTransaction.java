@@ -147,7 +147,7 @@ final class ScriptedTransaction implements CallerTransaction {
         }
         try {
             String reason = transactions
-                    .commit(id, new CommitRequest(null, null, requests(), null), receipts.totals(heldBranches()))
+                    .commit(id, new CommitRequest(null, null, requests(), null), receipts.forCommit(heldBranches()))
                     .reason();
             transactions
                     .cause(id)

@@ -7,8 +7,7 @@ import dev.concordat.protocol.BranchView;
 import dev.concordat.protocol.Decision;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.Vote;
-import dev.concordat.protocol.internal.ReceiptsHeader;
-import java.util.Map;
+import dev.concordat.protocol.internal.ReceiptTotals;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -83,11 +82,9 @@ final class Branch {
     }
 
     /** Returns why the holder's vote does not match the initiator's receipts. */
-    synchronized Optional<String> findMismatch(Map<BranchId, Long> receipts) {
+    synchronized Optional<String> findMismatch(ReceiptTotals receipts) {
         BranchId branch = new BranchId(id());
-        return instance() == null
-                ? Optional.empty()
-                : ReceiptsHeader.findMismatch(branch, receipts.get(branch), vote, voteDetail);
+        return instance() == null ? Optional.empty() : receipts.findMismatch(branch, vote, voteDetail);
     }
 
     boolean agreesWith(Branch other) {

@@ -16,10 +16,10 @@ import dev.concordat.protocol.internal.CallCount;
 import dev.concordat.protocol.internal.DisplayNames;
 import dev.concordat.protocol.internal.Origin;
 import dev.concordat.protocol.internal.OutcomeMarker;
+import dev.concordat.protocol.internal.ReceiptTotals;
 import dev.concordat.protocol.internal.TurnPrefix;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -271,9 +271,8 @@ final class Transaction {
     }
 
     /** Returns why the votes do not match the initiator's receipts, or those of the reported calls. */
-    synchronized Optional<String> findMismatch(Map<BranchId, Long> receipts) {
-        Map<BranchId, Long> totals = new HashMap<>(receipts);
-        totals.putAll(calls == null ? Map.of() : calls.receipts());
+    synchronized Optional<String> findMismatch(ReceiptTotals receipts) {
+        ReceiptTotals totals = calls == null ? receipts : receipts.withReported(calls.receipts());
         return branches.values().stream()
                 .flatMap(branch -> branch.findMismatch(totals).stream())
                 .findFirst()

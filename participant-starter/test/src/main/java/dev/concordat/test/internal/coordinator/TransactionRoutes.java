@@ -2,7 +2,6 @@ package dev.concordat.test.internal.coordinator;
 
 import dev.concordat.protocol.AbortRequest;
 import dev.concordat.protocol.BeginRequest;
-import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchOutcome;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.CancelCause;
@@ -19,6 +18,8 @@ import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.internal.ListenerReport;
 import dev.concordat.protocol.internal.Origin;
+import dev.concordat.protocol.internal.PreferHeader;
+import dev.concordat.protocol.internal.ReceiptTotals;
 import dev.concordat.protocol.internal.ReceiptsHeader;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,9 +65,14 @@ final class TransactionRoutes {
         return TransactionId.parse(request.variable(1));
     }
 
-    private static Map<BranchId, Long> receipts(Router.Request request) {
-        return ReceiptsHeader.parse(
-                String.join(", ", request.headers().getOrDefault(ReceiptsHeader.NAME, List.of())), null);
+    private static ReceiptTotals receipts(Router.Request request) {
+        return receipts(request, String.join(", ", request.headers().getOrDefault(ReceiptsHeader.NAME, List.of())));
+    }
+
+    private static ReceiptTotals receipts(Router.Request request, @Nullable String sums) {
+        List<String> preferences = request.headers().getOrDefault(PreferHeader.NAME, List.of());
+        return new ReceiptTotals(
+                ReceiptsHeader.parse(sums, null), PreferHeader.contains(preferences, PreferHeader.RECEIPTS_REQUIRED));
     }
 
     private Response beginSaga(Router.Request request) {
@@ -81,8 +87,7 @@ final class TransactionRoutes {
         return new Response(isNew ? 201 : 200, transaction.view());
     }
 
-    private Response commit(
-            TransactionId id, @Nullable Origin origin, CommitRequest request, Map<BranchId, Long> receipts)
+    private Response commit(TransactionId id, @Nullable Origin origin, CommitRequest request, ReceiptTotals receipts)
             throws InterruptedException {
         // The starter repeats a commit in order to wait for its completion; that is not the next commit.
         Faults.Commit fault = transactions.isDecided(id) ? null : faults.nextCommit();
@@ -111,7 +116,7 @@ final class TransactionRoutes {
                         TransactionId.parse(item.transaction()),
                         origins.get(responses.size()),
                         new CommitRequest(null, null, item.branches(), null),
-                        ReceiptsHeader.parse(item.receipts(), null));
+                        receipts(request, item.receipts()));
             } catch (Problem problem) {
                 response = problem.response();
             }

@@ -13,6 +13,7 @@ import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.internal.AbortPrefix;
 import dev.concordat.protocol.internal.Origin;
+import dev.concordat.protocol.internal.ReceiptTotals;
 import dev.concordat.protocol.internal.id.TransactionIds;
 import java.time.Duration;
 import java.time.Instant;
@@ -116,7 +117,7 @@ public final class Transactions {
     }
 
     /** Decides to commit if all branches agree, and returns the transaction with either decision. */
-    public TransactionView commit(TransactionId id, CommitRequest request, Map<BranchId, Long> receipts)
+    public TransactionView commit(TransactionId id, CommitRequest request, ReceiptTotals receipts)
             throws InterruptedException {
         Integer calls = request.calls();
         List<Branch> branches = branches(request.branches());

@@ -1,13 +1,13 @@
 package dev.concordat.participant.internal.coordinator.client;
 
 import dev.concordat.participant.internal.coordinator.request.CommitReply;
-import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.Inquiry;
 import dev.concordat.protocol.OutcomesResponse;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.Origin;
 import dev.concordat.protocol.internal.OriginHeader;
+import dev.concordat.protocol.internal.ReceiptTotals;
 import io.micrometer.observation.ObservationRegistry;
 import java.net.URI;
 import java.time.Duration;
@@ -68,13 +68,13 @@ public final class CoordinatorClient {
             Duration timeLeft,
             boolean await,
             @Nullable String finisherChannel) {
-        return commit(transaction, null, branches, Map.of(), budget, timeLeft, await, finisherChannel);
+        return commit(transaction, null, branches, ReceiptTotals.UNCHECKED, budget, timeLeft, await, finisherChannel);
     }
 
     /**
      * Requests the decision to commit, and sends the branch list with it.
      *
-     * @param receipts the known totals of the held branches, which their votes must match
+     * @param receipts what the votes of the held branches must match
      * @param budget how long to wait for the decision once a coordinator has, or may have, accepted the request
      * @param timeLeft the time until the transaction's deadline; the call ends as soon as no coordinator can accept the
      *     request within it
@@ -85,18 +85,18 @@ public final class CoordinatorClient {
             TransactionId transaction,
             @Nullable Origin origin,
             List<BranchRequest> branches,
-            Map<BranchId, Long> receipts,
+            ReceiptTotals receipts,
             Duration budget,
             Duration timeLeft,
             boolean await,
             @Nullable String finisherChannel) {
-        CommitMode mode = new CommitMode(await && awaitsCompletion, finisherChannel);
+        CommitMode mode = new CommitMode(await && awaitsCompletion, finisherChannel, receipts.required());
         return observer.observe(
                 "commit",
                 headers -> decisions.commit(
                         transaction,
                         branches,
-                        receipts,
+                        receipts.sums(),
                         withOrigin(headers, origin),
                         new RequestBudget(budget, timeLeft),
                         mode));

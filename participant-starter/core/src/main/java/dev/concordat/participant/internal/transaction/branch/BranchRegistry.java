@@ -9,6 +9,7 @@ import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.ReceiptTotals;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -291,6 +292,11 @@ public final class BranchRegistry {
     /** Returns, for the held branches whose total is known, the sum of the receipts that this context has accepted. */
     public synchronized Map<BranchId, Long> receipts() {
         return held.totals();
+    }
+
+    /** Returns what the votes of the held branches must match. */
+    public synchronized ReceiptTotals receiptsForCommit() {
+        return held.totalsForCommit();
     }
 
     /** Records that the coordinators will compare the votes with {@link #receipts}. */

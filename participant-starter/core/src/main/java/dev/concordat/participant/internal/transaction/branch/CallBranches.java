@@ -158,6 +158,8 @@ public final class CallBranches {
             if (writers > 0) {
                 withWork.add(call);
             }
+            Receipts.findUnlisted(header, receipts)
+                    .ifPresent(unlisted -> causes.add(AbortCode.MALFORMED_ANSWER, unlisted));
         }
     }
 

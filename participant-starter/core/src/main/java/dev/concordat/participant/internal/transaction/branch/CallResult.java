@@ -100,7 +100,7 @@ public record CallResult(
         }
         return entry.vote() == null && !receipts.containsKey(entry.branch())
                 ? Optional.of(entry.participant() + ", or a service on the way to it, sends no receipts."
-                        + " A plain REST caller needs them for every held branch")
+                        + " A plain REST caller needs them for every held branch. " + ReceiptsHeader.REMEDY)
                 : Optional.empty();
     }
 

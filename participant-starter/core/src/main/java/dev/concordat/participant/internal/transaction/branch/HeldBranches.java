@@ -5,6 +5,7 @@ import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.BranchesHeader.Entry;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.ReceiptTotals;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -64,7 +65,7 @@ final class HeldBranches {
     void resume(BranchId prefix, Collection<BranchId> listedEarlier) {
         turnPrefix = prefix.value() + ".";
         alsoListed.addAll(listedEarlier);
-        receipts.markUnknown(listedEarlier);
+        receipts.markOfEarlierTurn(listedEarlier);
     }
 
     Receipts receipts() {
@@ -74,6 +75,10 @@ final class HeldBranches {
     /** Returns the known totals of the branches that are still held open. */
     Map<BranchId, Long> totals() {
         return receipts.totals(held.keySet());
+    }
+
+    ReceiptTotals totalsForCommit() {
+        return receipts.forCommit(held.keySet());
     }
 
     boolean contains(BranchId branch) {

@@ -10,7 +10,6 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.internal.OutcomeMarker;
-import dev.concordat.protocol.internal.ReceiptsHeader;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -164,8 +163,9 @@ public final class LocalBranches {
      */
     public void recordHeldVote(BranchId branch, Vote vote, @Nullable String detail, boolean hasCalls) {
         synchronized (registry) {
-            ReceiptsHeader.findMismatch(
-                            branch, held.receipts().totals(List.of(branch)).get(branch), vote, detail)
+            held.receipts()
+                    .forCommit(List.of(branch))
+                    .findMismatch(branch, vote, detail)
                     .ifPresent(mismatch -> causes.add(AbortCode.LOST_CALL, mismatch));
             held.recordVote(branch, hasCalls);
             // A call to this service may have begun the branch, which then has the id of that call.

@@ -264,7 +264,7 @@ public final class Initiator {
                             scope.transaction(),
                             scope.recordedOrigin(),
                             branches,
-                            scope.branches().receipts(),
+                            scope.branches().receiptsForCommit(),
                             settings.decisionBudget(),
                             scope.timeLeft(),
                             !soleWriter && !maxWait.isZero(),

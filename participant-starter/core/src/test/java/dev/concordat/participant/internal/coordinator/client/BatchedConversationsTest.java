@@ -11,6 +11,7 @@ import dev.concordat.participant.testapp.StubCoordinator.Response;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.ReceiptTotals;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,7 +53,9 @@ class BatchedConversationsTest {
         TransactionId id = TransactionId.of(replies.size(), new byte[TransactionId.RANDOM_BYTES]);
         Map<BranchId, Long> receipts = branch.vote() == null ? Map.of(new BranchId("1"), 7L) : Map.of();
         replies.add(CompletableFuture.supplyAsync(
-                () -> client.commit(id, null, List.of(branch), receipts, BUDGET, BUDGET, false, null), callers));
+                () -> client.commit(
+                        id, null, List.of(branch), new ReceiptTotals(receipts, true), BUDGET, BUDGET, false, null),
+                callers));
     }
 
     /** Keeps single commits waiting, and adds pairs of commits until a batch is sent. Returns that batch. */

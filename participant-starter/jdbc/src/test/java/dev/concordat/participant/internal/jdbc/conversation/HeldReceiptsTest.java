@@ -12,6 +12,7 @@ import dev.concordat.participant.internal.transaction.context.HeldEnlistment.Out
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.internal.ReceiptTotals;
 import dev.concordat.protocol.internal.ReceiptsHeader;
 import java.sql.SQLException;
 import java.util.List;
@@ -92,16 +93,34 @@ class HeldReceiptsTest {
             calls.recordResponse(call, new BranchesHeader(List.of()));
         }
 
-        initiator
-                .enlistments()
-                .prepareAll()
-                .forEach(vote -> initiator
-                        .branches()
-                        .local()
-                        .recordHeldVote(vote.branch(), vote.vote(), vote.detail(), vote.hasCalls()));
+        prepareOwnBranches(initiator);
 
         assertThat(initiator.branches().rollbackCause().map(AbortCause::reason).orElse("none"))
                 .isEqualTo(accepted ? "none" : "lost-call");
+    }
+
+    @Test
+    void initiatorAbortsIfTheReceiptOfACallBackIsLost() throws SQLException {
+        BranchScope initiator = ConversationFixture.initiator();
+        fixture.begin(initiator).commit();
+        BranchId call = initiator.branches().calls().open();
+        initiator
+                .branches()
+                .calls()
+                .recordResponse(call, keep(call.value()).branches().sealAndReport());
+
+        prepareOwnBranches(initiator);
+
+        assertThat(initiator.branches().rollbackCause().orElseThrow().detail()).contains("Concordat-Receipts");
+    }
+
+    @Test
+    void receiptForABranchThatTheResponseDoesNotListAborts() {
+        BranchRegistry initiator = ConversationFixture.initiator().branches();
+
+        initiator.calls().recordResponse(initiator.calls().open(), new BranchesHeader(List.of()), Map.of(HELD, 7L));
+
+        assertThat(initiator.rollbackCause().orElseThrow().detail()).contains("Concordat-Branches");
     }
 
     @Test
@@ -114,7 +133,17 @@ class HeldReceiptsTest {
 
         turn.calls().recordResponse(call, branches, Map.of(HELD, 5L, call, 7L));
 
-        assertThat(turn.receipts()).isEqualTo(Map.of(call, 7L));
+        assertThat(turn.receiptsForCommit()).isEqualTo(new ReceiptTotals(Map.of(call, 7L), false));
+    }
+
+    private static void prepareOwnBranches(BranchScope initiator) {
+        initiator
+                .enlistments()
+                .prepareAll()
+                .forEach(vote -> initiator
+                        .branches()
+                        .local()
+                        .recordHeldVote(vote.branch(), vote.vote(), vote.detail(), vote.hasCalls()));
     }
 
     private BranchScope keep(String call) throws SQLException {
