@@ -3472,8 +3472,9 @@ components:
         \ database-conflict (409), not-resolvable (409), lock-held (409), lock-lost\
         \ (409), outcome-forgotten (410), too-large (413), unsupported-media-type\
         \ (415), foreign-host (421), rate-limited (429), internal-error (500), unavailable\
-        \ (503), overloaded (503), votes-pending (503), cut-unavailable (503), history-unavailable\
-        \ (503), outcome-unknown (504). This node explains it there."
+        \ (503), low-disk-space (503), overloaded (503), votes-pending (503), cut-unavailable\
+        \ (503), history-unavailable (503), outcome-unknown (504). This node explains\
+        \ it there."
       examples:
       - type: /concordat/problems/transaction-aborted
         title: The transaction was aborted

@@ -14,6 +14,7 @@ public final class NodeVitals {
 
     private final HeapMonitor.HeapProbe heapProbe;
     private volatile @Nullable Disk disk;
+    private volatile boolean otherDisksLow;
     private volatile @Nullable Heap heap;
     private volatile @Nullable String stuckReason;
     private volatile long applyLag;
@@ -103,6 +104,18 @@ public final class NodeVitals {
 
     public void setDisk(Disk measurement) {
         disk = measurement;
+        if (!measurement.low()) {
+            otherDisksLow = false;
+        }
+    }
+
+    /** Whether this node is a leader whose disk is low, and has found no follower with enough space to take over. */
+    public boolean areAllDisksLow() {
+        return isDiskLow() && otherDisksLow;
+    }
+
+    public void setOtherDisksLow(boolean low) {
+        otherDisksLow = low;
     }
 
     /**

@@ -20,8 +20,14 @@ public final class LogRefusedException extends LogException {
         TOO_LARGE,
         /** This node or the leader is low on disk space or memory, and the commands would start new work. */
         NO_SPACE,
+        /** Like {@link #NO_SPACE}, and the leader has found no node with disk space to transfer its leadership to. */
+        ALL_DISKS_LOW,
         /** This node is stopping, or could not execute the call. */
-        UNAVAILABLE
+        UNAVAILABLE;
+
+        public boolean isLackOfSpace() {
+            return this == NO_SPACE || this == ALL_DISKS_LOW;
+        }
     }
 
     private final Reason reason;

@@ -7,7 +7,6 @@ import dev.concordat.coordinator.runtime.SharedVoting;
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.web.BatchItems;
-import dev.concordat.coordinator.web.auth.Callers;
 import dev.concordat.protocol.CommitRequest;
 import dev.concordat.protocol.CommitsRequest;
 import dev.concordat.protocol.CommitsResponse;
@@ -120,7 +119,7 @@ final class CommitsController {
         CommitRequest single = new CommitRequest(null, null, commit.branches(), "decision");
         Requester requester = Requesters.of(http, commit.traceparent(), origin);
         return batchItems.begin(
-                Callers.of(http),
+                http,
                 first,
                 TransactionId.parse(commit.transaction()),
                 () -> transactions.beginCommit(

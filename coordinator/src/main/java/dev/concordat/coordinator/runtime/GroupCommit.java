@@ -337,6 +337,7 @@ public final class GroupCommit implements Proposer {
             return switch (refused.reason()) {
                 case OVERLOADED -> new OverloadedException(message);
                 case NO_SPACE -> new InsufficientSpaceException(message);
+                case ALL_DISKS_LOW -> InsufficientSpaceException.onAllDisks(message);
                 case NO_LEADER, NOT_READY, TOO_LARGE, UNAVAILABLE -> new UnavailableException(message, refused);
             };
         }

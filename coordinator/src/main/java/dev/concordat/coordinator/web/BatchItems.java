@@ -1,7 +1,6 @@
 package dev.concordat.coordinator.web;
 
 import dev.concordat.coordinator.runtime.PendingCall;
-import dev.concordat.coordinator.security.Caller;
 import dev.concordat.coordinator.security.RateLimit;
 import dev.concordat.coordinator.web.auth.Callers;
 import dev.concordat.coordinator.web.problem.HistoryLink;
@@ -9,6 +8,7 @@ import dev.concordat.coordinator.web.problem.ProblemAdvice;
 import dev.concordat.coordinator.web.problem.ProblemException;
 import dev.concordat.protocol.GroupedAnswer;
 import dev.concordat.protocol.TransactionId;
+import jakarta.servlet.http.HttpServletRequest;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,14 +35,17 @@ public final class BatchItems {
      * @return the part's pending response, which never throws
      */
     public PendingCall<GroupedAnswer> begin(
-            Caller caller, boolean alreadyCounted, TransactionId id, Supplier<? extends PendingCall<?>> item) {
+            HttpServletRequest request,
+            boolean alreadyCounted,
+            TransactionId id,
+            Supplier<? extends PendingCall<?>> item) {
         try {
             if (!alreadyCounted) {
-                Callers.checkRateLimit(caller, limit);
+                Callers.checkRateLimit(Callers.of(request), limit);
             }
-            return new Item(id, item.get());
+            return new Item(request, id, item.get());
         } catch (RuntimeException failure) {
-            return new Item(id, new Failed(failure));
+            return new Item(request, id, new Failed(failure));
         }
     }
 
@@ -61,10 +64,12 @@ public final class BatchItems {
 
     private final class Item implements PendingCall<GroupedAnswer> {
 
+        private final HttpServletRequest request;
         private final TransactionId id;
         private final PendingCall<?> call;
 
-        private Item(TransactionId id, PendingCall<?> call) {
+        private Item(HttpServletRequest request, TransactionId id, PendingCall<?> call) {
+            this.request = request;
             this.id = id;
             this.call = call;
         }
@@ -89,7 +94,7 @@ public final class BatchItems {
                 Object result = view.get();
                 return result == null ? null : new GroupedAnswer(id.value(), HttpStatus.OK.value(), result);
             } catch (RuntimeException failure) {
-                ProblemException problem = ProblemAdvice.problemOf(failure);
+                ProblemException problem = ProblemAdvice.problemOf(failure).forClientOf(request);
                 return new GroupedAnswer(id.value(), problem.problem().status(), problem.view(id, link));
             }
         }

@@ -79,7 +79,7 @@ class GroupCommitFailuresTest {
     void wrappedRejectionKeepsItsMeaning(Reason reason) {
         Class<? extends RuntimeException> expected = switch (reason) {
             case OVERLOADED -> OverloadedException.class;
-            case NO_SPACE -> InsufficientSpaceException.class;
+            case NO_SPACE, ALL_DISKS_LOW -> InsufficientSpaceException.class;
             case NO_LEADER, NOT_READY, TOO_LARGE, UNAVAILABLE -> UnavailableException.class;
         };
 

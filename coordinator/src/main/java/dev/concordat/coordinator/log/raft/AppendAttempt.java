@@ -63,7 +63,7 @@ sealed interface AppendAttempt {
         @Nullable String noSpace = NoSpaceException.explanation(rejection);
         return noSpace == null
                 ? new Refused(Reason.UNAVAILABLE, message(rejection))
-                : new Refused(Reason.NO_SPACE, noSpace);
+                : new Refused(NoSpaceException.reason(noSpace), noSpace);
     }
 
     private static String message(RaftException e) {

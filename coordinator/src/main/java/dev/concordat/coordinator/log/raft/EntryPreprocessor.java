@@ -66,7 +66,7 @@ final class EntryPreprocessor {
                             && entry.parts().stream()
                                     .flatMap(part -> part.commands().stream())
                                     .anyMatch(this::needsFreeSpace)
-                    ? reject(context.build(), new NoSpaceException(shortage))
+                    ? reject(context.build(), new NoSpaceException(shortage, vitals.areAllDisksLow()))
                     : context.setStateMachineContext(entry).build();
         } catch (UnreadableLogException e) {
             // Once in the log, the entry would halt every node that cannot read it.

@@ -61,6 +61,7 @@ public final class RatisLog implements ReplicatedLog {
     private final @Nullable ClockComparison clockComparison;
     private final CommitGate gate;
     private final LogStatusReader status;
+    private final NodeVitals vitals;
     private final Watchdog watchdog;
     private final ReplicationMonitor replication;
     private final RatisMembership ratisMembership;
@@ -85,6 +86,7 @@ public final class RatisLog implements ReplicatedLog {
         }
         identity.check();
 
+        this.vitals = vitals;
         this.replica = new Replica(options.node(), new SecureRandom().nextLong(), observers);
         AppendPipeline pipeline = AppendPipeline.of(options, replica);
         this.forwardingTracker = pipeline.forwardingTracker();
@@ -288,9 +290,11 @@ public final class RatisLog implements ReplicatedLog {
 
     /** Tries to transfer leadership to a node with free disk space. Called every second while disk space is low. */
     private void transferOnLowDisk() {
-        if (nextTransferAttempt.isExpired() && status().role() == LogStatus.RaftRole.LEADER) {
+        if (status().role() != LogStatus.RaftRole.LEADER) {
+            vitals.setOtherDisksLow(false);
+        } else if (nextTransferAttempt.isExpired()) {
             nextTransferAttempt = Deadline.after(TRANSFER_RETRY_INTERVAL);
-            executor.execute(() -> ratisMembership.transferToNodeWithSpace(status()));
+            executor.execute(() -> vitals.setOtherDisksLow(!ratisMembership.transferToNodeWithSpace(status())));
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.ratis.protocol.RaftPeer;
@@ -84,9 +85,25 @@ final class RatisMembership implements ClusterMembership {
     /**
      * Transfers leadership to the first voter with enough disk space, if there is one. A leader's full disk should not
      * stop the whole cluster.
+     *
+     * @return whether such a voter was found, even if the transfer has failed
      */
-    void transferToNodeWithSpace(LogStatus status) {
-        transferToFirstEligible(status, RaftAdminClient::hasFreeSpace);
+    boolean transferToNodeWithSpace(LogStatus status) {
+        AtomicBoolean found = new AtomicBoolean();
+        transferToFirstEligible(status, (admin, follower) -> {
+            found.set(reportsFreeSpace(admin, follower));
+            return found.get();
+        });
+        return found.get();
+    }
+
+    private static boolean reportsFreeSpace(RaftAdminClient admin, RaftPeer follower) {
+        try {
+            return admin.hasFreeSpace(follower);
+        } catch (IOException e) {
+            LOGGER.atDebug().setCause(e).addKeyValue("node", follower.getId()).log("Could not query free disk space");
+            return false;
+        }
     }
 
     private void transferToFirstEligible(

@@ -3,7 +3,6 @@ package dev.concordat.coordinator.log.raft;
 import dev.concordat.coordinator.log.EntryCodec;
 import dev.concordat.coordinator.log.LogIndeterminateException;
 import dev.concordat.coordinator.log.LogRefusedException;
-import dev.concordat.coordinator.log.LogRefusedException.Reason;
 import dev.concordat.coordinator.log.Replica;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.Reply;
@@ -61,7 +60,8 @@ final class RetryingAppender {
                 }
                 case AppendAttempt.Unknown indeterminate -> unknown = indeterminate;
                 case AppendAttempt.Refused refused -> {
-                    if (unknown == null && (leaderDeadline.isExpired() || refused.reason() == Reason.NO_SPACE)) {
+                    if (unknown == null
+                            && (leaderDeadline.isExpired() || refused.reason().isLackOfSpace())) {
                         throw new LogRefusedException(refused.reason(), refused.message());
                     }
                 }

@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.web.problem;
 
 import dev.concordat.protocol.ProblemType;
+import dev.concordat.protocol.internal.StarterAgent;
 import java.net.URI;
 
 /** The error types that the API returns (RFC 9457). The slug is the last part of the {@code type}. */
@@ -37,6 +38,7 @@ public enum Problem {
     RATE_LIMITED("rate-limited", 429, "Too many requests"),
     INTERNAL_ERROR("internal-error", 500, "The coordinator failed"),
     UNAVAILABLE("unavailable", 503, "The cluster cannot decide now"),
+    LOW_DISK_SPACE(StarterAgent.LOW_DISK_SPACE, 503, "No node has enough disk space"),
     OVERLOADED("overloaded", 503, "The coordinator is overloaded"),
     VOTES_PENDING("votes-pending", 503, "The votes did not arrive in time for the batch"),
     CUT_UNAVAILABLE("cut-unavailable", 503, "No consistent snapshot can be taken now"),

@@ -97,6 +97,10 @@ public final class ProblemAdvice {
             case ShuttingDownException stopping ->
                 Problem.UNAVAILABLE.because(
                         "No lock was acquired, because this node is shutting down: retry on another node.");
+            case InsufficientSpaceException full
+            when full.isOnAllDisks() ->
+                Problem.LOW_DISK_SPACE.because("Rejected before anything was decided, because free space is low ("
+                        + full.getMessage() + "): free disk space on the nodes, and then retry with the same body.");
             case InsufficientSpaceException noSpace ->
                 Problem.UNAVAILABLE.because("Rejected before anything was decided, because free space is low ("
                         + noSpace.getMessage() + "): retry later with the same body, or on another node.");

@@ -2,7 +2,10 @@ package dev.concordat.coordinator.web.problem;
 
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.StarterAgent;
+import jakarta.servlet.http.HttpServletRequest;
 import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
 
 /** Ends a request with a {@link Problem}. It has no stack trace, because it is a response and not a fault. */
 public final class ProblemException extends RuntimeException {
@@ -27,6 +30,14 @@ public final class ProblemException extends RuntimeException {
 
     public ProblemException withReason(AbortReason abortReason) {
         return new ProblemException(problem, detail, transaction, abortReason);
+    }
+
+    /** Returns this problem with a type that the client knows. A starter of 0.12.0 takes any other for an unknown outcome. */
+    public ProblemException forClientOf(HttpServletRequest request) {
+        boolean unknownType = problem == Problem.LOW_DISK_SPACE
+                && StarterAgent.NAME.equals(request.getHeader(HttpHeaders.USER_AGENT))
+                && !problem.slug().equals(request.getHeader(StarterAgent.PROBLEMS_HEADER));
+        return unknownType ? new ProblemException(Problem.UNAVAILABLE, detail, transaction, reason) : this;
     }
 
     public String detail() {

@@ -36,7 +36,7 @@ public final class ProblemWriter {
         if (response.isCommitted()) {
             return;
         }
-        ProblemView view = problem.view(transactionIn(request), link);
+        ProblemView view = problem.forClientOf(request).view(transactionIn(request), link);
         if (view.history() != null) {
             response.setHeader(HttpHeaders.LINK, "<" + view.history() + ">; rel=\"archives\"");
         }

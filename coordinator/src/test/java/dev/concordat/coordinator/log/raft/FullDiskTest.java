@@ -2,6 +2,7 @@ package dev.concordat.coordinator.log.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.concordat.coordinator.log.LogRefusedException;
 import dev.concordat.coordinator.log.Samples;
@@ -57,9 +58,13 @@ class FullDiskTest {
         cluster().free.put(full, InProcessCluster.MIN_FREE_BYTES - 1);
         cluster().free.put(leader, InProcessCluster.MIN_FREE_BYTES - 1);
 
-        Awaitility.await()
-                .atMost(InProcessCluster.TIMEOUT)
-                .until(() -> !Set.of(leader, full).contains(cluster().leader()));
+        Awaitility.await().atMost(InProcessCluster.TIMEOUT).until(() -> {
+            Throwable refusal = catchThrowable(() -> begin(full));
+            if (refusal != null && refusal.getCause() instanceof LogRefusedException cause) {
+                assertThat(cause.reason()).isNotEqualTo(LogRefusedException.Reason.ALL_DISKS_LOW);
+            }
+            return !Set.of(leader, full).contains(cluster().leader());
+        });
 
         begin(leader);
         begin(full);
@@ -89,6 +94,16 @@ class FullDiskTest {
                 });
     }
 
+    @Test
+    void stoppedNodeCountsAsOneWithoutSpace() {
+        String leader = cluster().leader();
+        cluster().stop(cluster().follower());
+
+        cluster().nodes().forEach(node -> cluster().free.put(node, InProcessCluster.MIN_FREE_BYTES - 1));
+
+        awaitRefusal(leader);
+    }
+
     private void awaitRefusal(String node) {
         Awaitility.await().atMost(InProcessCluster.TIMEOUT).untilAsserted(() -> assertRefused(node));
     }
@@ -98,7 +113,7 @@ class FullDiskTest {
                 .hasCauseInstanceOf(LogRefusedException.class)
                 .satisfies(refused -> {
                     LogRefusedException cause = (LogRefusedException) Objects.requireNonNull(refused.getCause());
-                    assertThat(cause.reason()).isEqualTo(LogRefusedException.Reason.NO_SPACE);
+                    assertThat(cause.reason()).isEqualTo(LogRefusedException.Reason.ALL_DISKS_LOW);
                     assertThat(cause.getMessage()).contains("are free in " + directory, "concordat.disk.min-free");
                 });
     }

@@ -25,7 +25,7 @@ final class ResponseClassifier {
             // Without a coordinator's own problem type, the status guarantees nothing.
             case 429 -> slug.equals("rate-limited") ? ObservedResult.REFUSED : ObservedResult.UNKNOWN;
             case 503 ->
-                slug.equals("unavailable") || slug.equals("overloaded")
+                slug.equals("unavailable") || slug.equals("overloaded") || slug.equals("low-disk-space")
                         ? ObservedResult.REFUSED
                         : ObservedResult.UNKNOWN;
             case 400 -> slug.equals("id-from-the-future") ? ObservedResult.REFUSED : ObservedResult.UNEXPECTED;

@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.support.OwnRequests;
 import dev.concordat.protocol.GroupedCommit;
 import dev.concordat.protocol.LeaderHeader;
 import dev.concordat.protocol.internal.OriginHeader;
+import dev.concordat.protocol.internal.StarterAgent;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -32,9 +33,6 @@ import org.jspecify.annotations.Nullable;
  * over the nodes, and ends when its budget is used up. Every request of the contract is idempotent. Thread-safe.
  */
 public final class CoordinatorTransport {
-
-    /** Identifies the starter to the coordinators and to proxies. */
-    private static final String USER_AGENT = "concordat-starter";
 
     private final CoordinatorSettings settings;
     private final NodeConnections connections;
@@ -305,7 +303,8 @@ public final class CoordinatorTransport {
             Endpoint node,
             Duration timeout) {
         Map<String, String> headers = new HashMap<>(extraHeaders);
-        headers.put("User-Agent", USER_AGENT);
+        headers.put("User-Agent", StarterAgent.NAME);
+        headers.put(StarterAgent.PROBLEMS_HEADER, StarterAgent.LOW_DISK_SPACE);
         headers.put("Accept", "application/json, application/problem+json");
         if (settings.token() != null) {
             // The supplier may fetch the token by HTTP, on a thread that is in a transaction.

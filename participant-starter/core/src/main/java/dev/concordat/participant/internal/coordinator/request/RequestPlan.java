@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.coordinator.request;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Plans one request to the coordinators: which node to try when, and which response is final. Nodes are tried in turn.
@@ -41,6 +42,9 @@ public final class RequestPlan {
     private int inFlight;
     private boolean responseLost;
     private boolean hedged;
+
+    /** The detail of a rejection that every node would repeat. No attempt starts after it. */
+    private @Nullable String lastingRejection;
 
     /**
      * The shortest back-off that the nodes of this round have requested, in milliseconds, capped at the maximum pause.
@@ -139,9 +143,18 @@ public final class RequestPlan {
                         ? refused.retryAfter().toMillis()
                         : 0);
         int nodes = timeouts.nodeCount();
-        nodePreference.prefer(node, (node + 1) % nodes);
+        if (result instanceof RequestResult.NotDelivered refused && refused.lasting()) {
+            lastingRejection = refused.detail();
+            nodePreference.prefer(firstNode, node);
+        } else {
+            nodePreference.prefer(node, (node + 1) % nodes);
+        }
         if (inFlight > 0) {
             return await(now);
+        }
+        if (lastingRejection != null) {
+            detail = responseLost ? "an attempt got no response, and " + lastingRejection : lastingRejection;
+            return giveUp();
         }
         return attempts % nodes == 0 ? backOff(attempts / nodes - 1, now) : retry(now);
     }

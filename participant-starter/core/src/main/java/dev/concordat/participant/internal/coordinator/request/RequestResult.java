@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.coordinator.request;
 
 import dev.concordat.protocol.ProblemType;
+import dev.concordat.protocol.internal.StarterAgent;
 import java.time.Duration;
 
 /** The result of a request to the coordinators. */
@@ -28,8 +29,9 @@ public sealed interface RequestResult {
      *
      * @param detail human-readable explanation
      * @param retryAfter the back-off that the node requested; zero if it requested none
+     * @param lasting whether every node would reject the request until an operator acts, so that a retry is useless
      */
-    record NotDelivered(String detail, Duration retryAfter) implements RequestResult {
+    record NotDelivered(String detail, Duration retryAfter, boolean lasting) implements RequestResult {
 
         /** How the detail of a failed TLS handshake begins. */
         public static final String TLS_FAILURE = "no TLS connection to ";
@@ -37,6 +39,11 @@ public sealed interface RequestResult {
         /** Creates a result without a requested back-off. */
         public NotDelivered(String detail) {
             this(detail, Duration.ZERO);
+        }
+
+        /** Creates a result after which a retry may succeed. */
+        public NotDelivered(String detail, Duration retryAfter) {
+            this(detail, retryAfter, false);
         }
 
         @Override
@@ -78,6 +85,13 @@ public sealed interface RequestResult {
         String description = sender + " returned " + status;
         if (!isCoordinatorProblem(type)) {
             return new Lost(description + ", but not with a coordinator's problem details");
+        }
+        if (status == 503 && ProblemType.slugOf(type).equals(StarterAgent.LOW_DISK_SPACE)) {
+            return new NotDelivered(
+                    description + ", because free space is low on the disks of all coordinators. Keep more than"
+                            + " concordat.disk.min-free available there",
+                    Duration.ZERO,
+                    true);
         }
         if ((status == 503 || status == 429) && guaranteesNoDecision(type)) {
             return new NotDelivered(description, isBusy(type) ? retryAfter : Duration.ZERO);

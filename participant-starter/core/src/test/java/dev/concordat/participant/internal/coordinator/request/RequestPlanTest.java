@@ -20,6 +20,8 @@ class RequestPlanTest {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
     private static final long LONGEST_OVERRUN = Duration.ofSeconds(1).toNanos();
     private static final int RUNS = 2_000;
+    private static final RequestResult LOW_DISK_SPACE =
+            RequestResult.of(503, "/concordat/problems/low-disk-space", "", "a node");
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 5})
@@ -49,6 +51,52 @@ class RequestPlanTest {
 
         assertThat(((Step.Done) step).result()).isInstanceOf(RequestResult.NotDelivered.class);
         assertThat(requests).isBetween(3 * 15, 3 * 50);
+    }
+
+    @Test
+    void lowDiskSpaceEndsTheRequestAtTheFirstNodeThatReportsIt() {
+        RequestPlan plan = started();
+        plan.onResult(0, new RequestResult.NotDelivered("no connection"), 0);
+        plan.onSent(0);
+
+        assertThat(resultOf(plan.onResult(1, LOW_DISK_SPACE, 0)))
+                .isInstanceOf(RequestResult.NotDelivered.class)
+                .asString()
+                .contains("concordat.disk.min-free");
+    }
+
+    @Test
+    void lowDiskSpaceAfterALostResponseLeavesTheOutcomeUnknown() {
+        RequestPlan plan = started();
+        plan.onResult(0, new RequestResult.Lost("reset"), 0);
+        plan.onSent(0);
+
+        assertThat(resultOf(plan.onResult(1, LOW_DISK_SPACE, 0))).isInstanceOf(RequestResult.Lost.class);
+    }
+
+    @Test
+    void lowDiskSpaceAtAHedgeAwaitsTheFirstAttempt() {
+        RequestResult committed = new RequestResult.Responded(200, "{}");
+        for (RequestResult first : List.of(committed, new RequestResult.Lost("reset"), LOW_DISK_SPACE)) {
+            RequestPlan plan = started();
+            assertThat(plan.onTimeout(0)).isInstanceOf(Step.Send.class);
+            plan.onSent(0);
+
+            assertThat(plan.onResult(1, LOW_DISK_SPACE, 0)).isInstanceOf(Step.Await.class);
+            assertThat(resultOf(plan.onResult(0, first, 0))).hasSameClassAs(first);
+        }
+    }
+
+    private static RequestPlan started() {
+        RequestPlan plan = plan(3, new SplittableRandom(1), 0);
+        plan.begin(0);
+        plan.onSent(0);
+        return plan;
+    }
+
+    private static RequestResult resultOf(Step step) {
+        assertThat(step).isInstanceOf(Step.Done.class);
+        return ((Step.Done) step).result();
     }
 
     private static RequestPlan plan(int nodes, SplittableRandom random, int first) {

@@ -138,7 +138,8 @@ public final class LockClient {
                     transport.sendAndWait(nodeOffset, "PUT", path, headers, body, remaining.plus(BUDGET));
             boolean exhausted =
                     nodeOffset >= transport.nodeCount() - 1 && System.nanoTime() - deadline > BUDGET.toNanos();
-            if (result instanceof RequestResult.Responded || exhausted) {
+            boolean lasting = result instanceof RequestResult.NotDelivered rejected && rejected.lasting();
+            if (result instanceof RequestResult.Responded || lasting || exhausted) {
                 return reply(result);
             }
             TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
