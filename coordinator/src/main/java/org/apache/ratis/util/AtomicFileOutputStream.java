@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class shadows the Ratis class of the same name, which renames the file without syncing the directory, so a
  * node could lose its vote in a power cut (S19). That class also renames after a failed write, so on a full disk an
- * empty file would replace the vote.
+ * empty file would replace the vote. This class also drops a write that would undo a later vote ({@link VoteFile}).
  */
 public final class AtomicFileOutputStream extends FilterOutputStream {
 
@@ -147,7 +147,11 @@ public final class AtomicFileOutputStream extends FilterOutputStream {
             discard(e);
             throw e;
         }
-        Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        if (target.endsWith(VoteFile.NAME)) {
+            VoteFile.replace(temporary, target);
+        } else {
+            Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        }
         // Ratis interrupts threads that may be writing the vote, which would make a FileChannel fail.
         try (AsynchronousFileChannel directory =
                 AsynchronousFileChannel.open(Objects.requireNonNull(target.getParent()), StandardOpenOption.READ)) {
