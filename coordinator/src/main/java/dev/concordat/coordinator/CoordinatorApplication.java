@@ -3,6 +3,7 @@ package dev.concordat.coordinator;
 import dev.concordat.coordinator.cli.Shell;
 import dev.concordat.coordinator.log.FatalErrorHandler;
 import dev.concordat.coordinator.log.ProcessHalt;
+import dev.concordat.coordinator.log.SerialFilter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -85,6 +86,7 @@ public class CoordinatorApplication {
         System.setProperty("spring.backgroundpreinitializer.ignore", "true");
         ensureTwoCarrierThreads();
         EscapedKeyValues.install();
+        SerialFilter.install();
         ProcessHalt halt = new ProcessHalt();
         Thread.setDefaultUncaughtExceptionHandler(new FatalErrorHandler(halt));
         try {

@@ -14,6 +14,7 @@ import dev.concordat.coordinator.log.LogRefusedException.Reason;
 import dev.concordat.coordinator.log.LogStatus;
 import dev.concordat.coordinator.log.Replica;
 import dev.concordat.coordinator.log.ReplicatedLog;
+import dev.concordat.coordinator.log.SerialFilter;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Reply;
@@ -155,6 +156,10 @@ public final class RatisLog implements ReplicatedLog {
         ExitUtils.disableSystemExit();
         AtomicFileOutputStream.requireForcedDirectory();
         ReadIndexHeartbeats.requireEachReadConfirmed();
+        if (!SerialFilter.install()) {
+            LOGGER.warn("Only jdk.serialFilter limits what this node deserializes from other nodes, because Java's"
+                    + " filter factory was already set or in use. Make sure that it ends with !*, or remove it");
+        }
         try {
             return new RatisLog(options, observers, vitals, halt, diskProbe);
         } catch (LogStartException e) {
