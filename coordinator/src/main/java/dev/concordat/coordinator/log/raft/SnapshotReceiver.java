@@ -48,7 +48,10 @@ final class SnapshotReceiver {
             // The members may contradict the log that the snapshot replaces, and Ratis cannot start with both.
             return server.installSnapshot(withoutMembers(request));
         }
-        InstallSnapshotReplyProto reply = server.installSnapshot(request);
+        // Ratis skips a snapshot that this node has passed, but would still adopt its outdated members.
+        boolean skipped = division.getRaftLog().getLastCommittedIndex()
+                >= chunk.getTermIndex().getIndex();
+        InstallSnapshotReplyProto reply = server.installSnapshot(skipped ? withoutMembers(request) : request);
         synchronized (division) {
             directories.discardStagedMembers();
             directories.discardReceived();

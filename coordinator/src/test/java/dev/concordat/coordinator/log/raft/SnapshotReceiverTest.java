@@ -129,6 +129,25 @@ class SnapshotReceiverTest {
         assertThat(node.getRaftConf().getLogEntryIndex()).isNegative();
     }
 
+    @Test
+    void lateCopyOfAnInstalledSnapshotDoesNotBringBackItsMembers() throws IOException {
+        cluster.start("n2");
+        InstallSnapshotRequestProto.Builder late = leader.snapshot(SNAPSHOT);
+        InstallSnapshotRequestProto.Builder newer = leader.snapshot(at(9, 60));
+        newer.getLastRaftConfigurationLogEntryProtoBuilder()
+                .getConfigurationEntryBuilder()
+                .removePeers(2);
+        assertThat(leader.send(newer)).succeedsWithin(TIMEOUT).isEqualTo(InstallSnapshotResult.SUCCESS);
+        awaitApplied(60);
+
+        assertThat(leader.send(late)).succeedsWithin(TIMEOUT).isEqualTo(InstallSnapshotResult.ALREADY_INSTALLED);
+
+        assertThat(division("n2").getRaftConf().getCurrentPeers()).hasSize(2);
+        cluster.crash("n2");
+        cluster.start("n2");
+        assertThat(division("n2").getRaftConf().getCurrentPeers()).hasSize(2);
+    }
+
     /** Ratis rejects an entry whose term is below its predecessor's, and any snapshot after one that failed halfway. */
     @Test
     void nodeThatKeepsFailingAppendsOrSnapshotsIsNotLive() throws IOException {
