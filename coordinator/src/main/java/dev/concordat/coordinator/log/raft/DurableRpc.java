@@ -15,9 +15,11 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexReplyProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.LeaderControl;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
@@ -26,8 +28,9 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * A Ratis RPC type that routes the gRPC services through {@link DurableAppends}, {@link SnapshotReceiver} and
- * {@link AppendBatcher}, and rejects reads on a leader that is not ready. Ratis instantiates it by class name.
+ * A Ratis RPC type that routes the gRPC services through {@link DurableAppends}, {@link SnapshotReceiver},
+ * {@link AppendBatcher} and {@link LeaderControl}, and rejects reads on a leader that is not ready. Ratis instantiates it
+ * by class name.
  */
 final class DurableRpc implements RpcType {
 
@@ -82,6 +85,10 @@ final class DurableRpc implements RpcType {
                     }
                     if (method.getName().equals("installSnapshot")) {
                         return snapshots.receive((InstallSnapshotRequestProto) arguments[0]);
+                    }
+                    if (method.getName().equals("transferLeadershipAsync")) {
+                        TransferLeadershipRequest request = (TransferLeadershipRequest) arguments[0];
+                        return LeaderControl.transfer(server.getDivision(request.getRaftGroupId()), request);
                     }
                     if (method.getName().equals("readIndexAsync")
                             && isUnreadyLeader(server, (ReadIndexRequestProto) arguments[0])) {
