@@ -8,9 +8,15 @@
  *   <li>The directory is not synced after the vote file is renamed, and a failed write replaces the vote with an empty
  *       file. The workaround is a replacement {@code AtomicFileOutputStream} ({@code AtomicFileOutputStreamTest},
  *       {@code PowerCutIT}).
- *   <li>A follower adopts the members from a snapshot that it rejects, and writes them while it applies a new leader's.
- *       The workaround is {@code SnapshotReceiver}, with a temporary file per stream
- *       ({@code DeposedLeaderSnapshotTest}).
+ *   <li>A candidate writes its own vote without the server's lock, which can erase a later vote. The workaround is
+ *       {@code VoteFile} ({@code LateVoteWriteTest}).
+ *   <li>The exceptions of other nodes are deserialized without a filter. The workaround is {@code SerialFilter}
+ *       ({@code PeerExceptionTest}).
+ *   <li>A leader rejects all entries after a transfer that fails immediately. The workaround is {@code LeaderControl}
+ *       ({@code FailedTransferTest}).
+ *   <li>A follower adopts the members from a snapshot that it rejects or skips, and writes them while it applies a new
+ *       leader's. The workaround is {@code SnapshotReceiver}, with a temporary file per stream
+ *       ({@code DeposedLeaderSnapshotTest}, {@code SnapshotReceiverTest}).
  *   <li>New log segments and installed snapshots are not synced with their directory. The workaround is
  *       {@code StorageGuard} with {@code SnapshotFiles} ({@code StorageGuardTest}).
  *   <li>A received snapshot replaces the old one before it is synced, in several steps that a restart does not resume.
@@ -73,6 +79,7 @@
  * <p>To upgrade Ratis:
  *
  * <ol>
+ *   <li>Read the commits since the last review, and update {@code docs/adr/0104-ratis-fixes.md}.
  *   <li>Compare the classes under {@code coordinator/src/main/java/org/apache/ratis} with the new release. Two shadow
  *       Ratis classes, and {@code RatisLog.open} fails if the originals are loaded instead. Delete a replacement once
  *       upstream has the fix.
