@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 
 /**
  * Finds the replication settings with which a failover can lose a prepared or committed branch.
@@ -57,6 +58,17 @@ public record MySqlReplication(Map<String, String> values, boolean listsReplicas
                                         + "enabled is not ON, so they are asynchronous",
                                 "Enable semisynchronous replication on the primary and on every replica that may be promoted. On MySQL, a user without REPLICATION SLAVE cannot tell a backup or change data capture from a replica."))
                 : List.of();
+    }
+
+    /**
+     * Returns how many readers of the binary log the server counts as replicas.
+     *
+     * @param registered the number of rows of {@link #REGISTERED}; called only on MySQL
+     */
+    public int knownReplicas(IntSupplier registered) {
+        double semisynchronous = number("rpl_semi_sync_master_clients") + number("rpl_semi_sync_source_clients");
+        return (int)
+                Math.max(semisynchronous, values.containsKey(CONNECTED) ? number(CONNECTED) : registered.getAsInt());
     }
 
     private List<ReplicationRisk> semisynchronousRisks(String prefix, String waitWithoutReplica) {

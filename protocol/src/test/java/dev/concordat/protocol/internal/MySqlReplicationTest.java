@@ -37,6 +37,20 @@ class MySqlReplicationTest {
 
     @ParameterizedTest
     @CsvSource({
+        "slaves_connected,2,5,2",
+        "rpl_semi_sync_source_clients,2,0,2",
+        "rpl_semi_sync_master_clients,2,0,2",
+        "rpl_semi_sync_source_clients,2,3,3",
+        "binlog_format,ROW,0,0"
+    })
+    void countsTheRegisteredOrSemisynchronousReadersAsReplicas(
+            String name, String value, int registered, int replicas) {
+        assertThat(new MySqlReplication(Map.of(name, value), true).knownReplicas(() -> registered))
+                .isEqualTo(replicas);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "slaves_connected,0,false,true,0",
         "slaves_connected,0,true,true,0",
         "slaves_connected,1,false,false,1",

@@ -182,7 +182,8 @@ class ParticipantAutoConfiguration {
         DurabilityProperties durability = DurabilityProperties.read(environment);
         dataSources.setDurability(new DurabilityPolicy(
                 durability.unflushedCommits() == DurabilityProperties.Mode.ALLOW,
-                durability.asynchronousReplicas() == DurabilityProperties.Mode.ALLOW));
+                durability.asynchronousReplicas() == DurabilityProperties.Mode.ALLOW,
+                durability.allowedBinaryLogReaders()));
         dataSources.setFencePostponement(start::shouldPostponeFence);
         dataSources.setSourceCheck(SessionSettingsProperties.read(environment).sourceCheck());
         return dataSources;

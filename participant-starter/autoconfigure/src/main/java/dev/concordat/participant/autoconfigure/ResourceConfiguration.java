@@ -62,12 +62,21 @@ class ResourceConfiguration {
     Enlister concordatEnlister(
             ObjectProvider<ResourceRegistry> resources,
             ObjectProvider<CoordinatorContact> contact,
+            ObjectProvider<DataSourceRegistry> dataSources,
             ContextlessWork contextless) {
         SingletonSupplier<ResourceRegistry> registry = SingletonSupplier.of(resources::getObject);
         SingletonSupplier<CoordinatorContact> coordinators = SingletonSupplier.of(contact::getObject);
+        SingletonSupplier<Optional<DataSourceRegistry>> databases =
+                SingletonSupplier.of(() -> Optional.ofNullable(dataSources.getIfAvailable()));
         return new ScopeEnlister(
                 name -> registry.obtain().contains(name),
-                scope -> coordinators.obtain().refusal(scope),
+                scope -> {
+                    String unsafe = databases
+                            .obtain()
+                            .map(all -> all.admission().resourceRefusal())
+                            .orElse(null);
+                    return unsafe == null ? coordinators.obtain().refusal(scope) : unsafe;
+                },
                 contextless);
     }
 

@@ -32,7 +32,7 @@ class ConcordatHealthIndicatorTest {
         SessionWatch watch = mock();
         when(database.watch()).thenReturn(watch);
         when(database.source()).thenReturn(source);
-        return new DatabaseEntry(mock(), database, mock());
+        return new DatabaseEntry(mock(), database, mock(), mock());
     }
 
     private static DatabaseStatus vitals(int slots) {

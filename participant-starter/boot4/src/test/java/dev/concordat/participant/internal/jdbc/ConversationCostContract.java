@@ -178,7 +178,7 @@ public abstract class ConversationCostContract {
 
     private HolderLocator locator() {
         DataSourceRegistry registry = mock();
-        List<DatabaseEntry> entries = List.of(new DatabaseEntry(mock(), database(), mock()));
+        List<DatabaseEntry> entries = List.of(new DatabaseEntry(mock(), database(), mock(), mock()));
         when(registry.entries()).thenReturn(entries);
         return new JdbcHolderLocator(JdbcFixture.OWNER.participant(), () -> registry, () -> mock());
     }

@@ -19,8 +19,8 @@ class IdleServiceIT {
 
     private static final Duration WINDOW = Duration.ofSeconds(5);
 
-    /** One check of the prepared transactions, and one validation of a pooled connection. */
-    private static final int MOST = 2;
+    /** One check of the prepared transactions, two queries of the settings, and a validation of the connection for each check. */
+    private static final int MOST = 5;
 
     /** The server is not shared, because a service checks more often while anything is prepared on it. */
     @Test

@@ -110,11 +110,16 @@ public final class ParticipantHealth {
                     "the database of '" + entry.source() + "' is a standby: branches are refused until it is promoted");
         }
         entry.database().problem().ifPresent(problem -> details.put("databaseProblem", problem));
+        // No finding, because every instance would be down although work outside global transactions succeeds.
+        String refusal = entry.guard().lastRefusal();
+        if (refusal != null) {
+            details.put("branchRefusal", refusal);
+        }
         details.put("admitsBranches", dataSources.admission().admits(entry));
         return details;
     }
 
-    /** Adds no finding, because the instance works until a failover. */
+    /** Includes the risks that the service allows. */
     private static void describeReplication(DatabaseEntry entry, Map<String, Object> details) {
         try {
             List<String> warnings = entry.checker().replicationRisks().stream()

@@ -209,7 +209,7 @@ class ForwardedRequestTest {
         when(coordinators.participants().instances(any(), any())).thenReturn(instances);
         ParticipatingDatabase database = mock(ParticipatingDatabase.class, RETURNS_DEEP_STUBS);
         DataSourceRegistry dataSources = mock();
-        when(dataSources.entries()).thenReturn(List.of(new DatabaseEntry(mock(), database, mock())));
+        when(dataSources.entries()).thenReturn(List.of(new DatabaseEntry(mock(), database, mock(), mock())));
         RequestForwarder forwarder = new RequestForwarder(
                 "i-0",
                 new JdbcHolderLocator(new ParticipantName("bank"), () -> dataSources, () -> coordinators),

@@ -8,6 +8,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.PooledService;
+import dev.concordat.participant.internal.jdbc.datasource.SettingsGuard;
 import dev.concordat.participant.internal.recovery.delivery.DirectOrders;
 import dev.concordat.participant.internal.transaction.branch.CompletionIntent;
 import dev.concordat.participant.internal.transaction.branch.Order;
@@ -168,7 +169,7 @@ class FailoverIT {
         synchronousStandbys("*", "sync");
 
         try (PooledService service =
-                new PooledService(Map.of("writer", database, "reader", standby.copyOf(database)))) {
+                new PooledService(Map.of("writer", database, "reader", standby.copyOf(database)), 2, ASYNCHRONOUS)) {
             assertThat(output).doesNotContain("connects to a standby");
             synchronousStandbys("", "async");
             assertThat(service.call("select text from note", "reader")).isEmpty();
@@ -195,6 +196,52 @@ class FailoverIT {
     }
 
     @Test
+    void aStandbyThatConnectsLaterStopsNewBranchesUntilItIsSynchronous(CapturedOutput output) {
+        synchronousStandbys("", "async");
+        standby.stop();
+        String logsRecovery = "logging.level." + SettingsGuard.class.getName() + "=info";
+        try (PooledService service = new PooledService(Map.of("bank", database), 2, logsRecovery)) {
+            BranchKey prepared;
+            try {
+                prepared = service.call(insert("prepared earlier"), "bank").get(0);
+            } finally {
+                standby.restart();
+            }
+
+            awaitAdmission(service, false);
+
+            assertThatThrownBy(() -> service.call(insert("refused"), "bank"))
+                    .hasStackTraceContaining("synchronous_standby_names is empty")
+                    .hasStackTraceContaining(ASYNCHRONOUS);
+            assertThat(service.health().getStatus()).isEqualTo(Status.UP);
+            assertThat(service.health().getDetails().get("branchRefusal"))
+                    .asString()
+                    .contains(ASYNCHRONOUS);
+            assertThat(service.send(Order.COMMIT, prepared)).isEqualTo(CommitResult.DONE);
+            new JdbcTemplate(service.dataSource("bank")).update(insert("outside"));
+
+            synchronousStandbys("*", "sync");
+            awaitAdmission(service, true);
+
+            assertThat(service.send(
+                            Order.COMMIT,
+                            service.call(insert("accepted"), "bank").get(0)))
+                    .isEqualTo(CommitResult.DONE);
+        }
+        assertThat(fixture.notes())
+                .contains("prepared earlier", "outside", "accepted")
+                .doesNotContain("refused");
+        assertThat(output.getAll())
+                .containsOnlyOnce("New branches are refused")
+                .containsOnlyOnce("accepts branches again");
+    }
+
+    private static void awaitAdmission(PooledService service, boolean admits) {
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(service.health().getDetails()).containsEntry("admitsBranches", admits));
+    }
+
+    @Test
     void anArchiverAndAnInactiveSlotAreNoStandbys() throws SQLException {
         synchronousStandbys("", "async");
         standby.stop();
@@ -218,13 +265,16 @@ class FailoverIT {
     }
 
     @Test
-    void aServerWithoutFsyncStopsTheStartUnlessThatIsAllowed() {
+    void aServerWithoutFsyncStopsNewBranchesAndTheStartUnlessThatIsAllowed() {
         synchronousStandbys("*", "sync");
-        setFsync("off");
-        try {
+        try (PooledService running = new PooledService(Map.of("bank", database))) {
+            setFsync("off");
             assertThatThrownBy(() -> new PooledService(Map.of("bank", database)).close())
                     .hasStackTraceContaining("fsync is off");
             assertCommits("unflushed", "concordat.participant.unflushed-commits=allow");
+
+            awaitAdmission(running, false);
+            assertThatThrownBy(() -> running.call(insert("refused"), "bank")).hasStackTraceContaining("fsync is off");
         } finally {
             setFsync("on");
         }

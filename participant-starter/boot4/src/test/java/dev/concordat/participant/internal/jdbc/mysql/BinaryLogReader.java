@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** Streams the binary log of a local server as root, like a backup or a replica. No driver has these commands. */
+/** Streams the binary log of a local server as an account without a password, like change data capture or a replica. No driver has these commands. */
 final class BinaryLogReader implements AutoCloseable {
 
     private static final int PROTOCOL_41_WITH_PLUGINS = 0x88201;
@@ -23,10 +23,10 @@ final class BinaryLogReader implements AutoCloseable {
     private final Socket socket;
     private int sequence;
 
-    BinaryLogReader(int port, int serverId, boolean registers) throws IOException {
+    BinaryLogReader(int port, String account, int serverId, boolean registers) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(10_000);
-        logIn();
+        logIn(account);
         execute(packet().put(QUERY)
                 .put(
                         "set @master_binlog_checksum = 'CRC32', @source_binlog_checksum = 'CRC32', @mariadb_slave_capability = 4"
@@ -40,13 +40,21 @@ final class BinaryLogReader implements AutoCloseable {
                 .putInt(serverId));
     }
 
-    private void logIn() throws IOException {
+    /** Reads events until one contains the text, and fails if none arrives. */
+    void readUntil(String text) throws IOException {
+        String event;
+        do {
+            event = new String(read(), US_ASCII);
+        } while (!event.contains(text));
+    }
+
+    private void logIn(String account) throws IOException {
         byte[] unusedGreeting = read();
         write(packet().putInt(PROTOCOL_41_WITH_PLUGINS)
                 .putInt(1 << 24)
                 .put((byte) 33)
                 .put(new byte[23])
-                .put("root\0\0mysql_native_password\0".getBytes(US_ASCII)));
+                .put((account + "\0\0mysql_native_password\0").getBytes(US_ASCII)));
         byte[] response = read();
         if (response[0] == SWITCH_PLUGIN) {
             write(packet());

@@ -75,6 +75,8 @@ class XaFailoverIT {
 
     @Test
     void semisynchronousReplicaFinishesEveryBranchOnceItIsPromoted(CapturedOutput output) throws SQLException {
+        // The user then sees the replica's session, which must not count as another reader of the binary log.
+        servers.primary.execute("grant process on *.* to " + database.user());
         startService(database);
         assertOnlyTheReplicaCountsAsReplicating();
         assertThat(output).doesNotContain(WARNING);

@@ -58,10 +58,26 @@ public final class BranchAdmission {
                 : slots.refusal(identities, scope.branches().priorBranchCount());
     }
 
+    /**
+     * Returns why no branch of a resource may begin, or null if one may. TCC and the outbox store their branches in a database
+     * that is not known yet, so the settings of every reachable one must be safe.
+     */
+    @Nullable
+    public String resourceRefusal() {
+        for (DatabaseEntry entry : entries.get()) {
+            String refusal = entry.guard().lastRefusal();
+            if (refusal != null && !entry.database().hasFailedScan()) {
+                return "DataSource '" + entry.source() + "': " + refusal;
+            }
+        }
+        return null;
+    }
+
     /** Returns whether a new transaction could begin a branch in this database now. */
     public boolean admits(DatabaseEntry entry) {
         return contact.isOpen()
                 && !entry.database().isStandby()
+                && entry.guard().lastRefusal() == null
                 && entry.database()
                         .metadata()
                         .map(metadata -> slots.hasFreeSlot(metadata.database()))

@@ -7,13 +7,16 @@ import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.dialect.DurabilityPolicy;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -129,8 +132,8 @@ public final class DataSourceRegistry implements DisposableBean {
     }
 
     /** Sets which databases may participate although they can lose a branch. By default, none may. */
-    public synchronized void setDurability(DurabilityPolicy policy) {
-        startup.setDurability(policy);
+    public void setDurability(DurabilityPolicy policy) {
+        factory.setDurability(policy);
     }
 
     /** Sets a check of each participating DataSource, which runs after the migrations. */
@@ -172,13 +175,10 @@ public final class DataSourceRegistry implements DisposableBean {
      * @param bean what the application uses; null for a routing target, whose pool the trial must not start
      */
     private boolean addDatabase(String source, DataSource leaf, @Nullable DataSource bean) {
-        DatabaseEntry entry = factory.create(source, leaf, scope -> {
-            if (!verified) {
-                verifyEarly(source);
-            }
-            String unfit = startup.refusal(source);
-            return unfit == null ? contact.refusal(scope) : unfit;
-        });
+        AtomicReference<@Nullable DatabaseEntry> created = new AtomicReference<>();
+        DatabaseEntry entry =
+                factory.create(source, leaf, scope -> refusal(Objects.requireNonNull(created.get()), scope));
+        created.set(entry);
         entries.add(entry);
         startup.scheduleTrial(entry, bean == null ? entry.connections()::openUnpooled : bean::getConnection);
 
@@ -189,6 +189,14 @@ public final class DataSourceRegistry implements DisposableBean {
             startup.confirmReaders();
         }
         return entries.contains(entry);
+    }
+
+    private @Nullable String refusal(DatabaseEntry entry, BranchScope scope) {
+        if (!verified) {
+            verifyEarly(entry.source());
+        }
+        String unfit = startup.refusal(entry);
+        return unfit == null ? contact.refusal(scope) : unfit;
     }
 
     /**
@@ -276,6 +284,7 @@ public final class DataSourceRegistry implements DisposableBean {
         retireClosedStandbys();
         monitor.pollStandbys();
         synchronized (this) {
+            startup.markRunning();
             optional.retireClosed(duplicate ->
                     addDatabase(duplicate.source(), duplicate.connections().applicationDataSource(), null));
             startup.initializePending();

@@ -38,6 +38,10 @@ final class DatabaseEntries {
         return List.copyOf(readers);
     }
 
+    boolean isReader(DatabaseEntry entry) {
+        return readers.contains(entry);
+    }
+
     List<DatabaseEntry> participating() {
         return entries.stream()
                 .filter(entry -> databases.participates(entry.database()))

@@ -5,7 +5,8 @@ import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
 
 /** One database, reached through one DataSource. */
-public record DatabaseEntry(PhaseTwoPool connections, ParticipatingDatabase database, DatabaseChecker checker) {
+public record DatabaseEntry(
+        PhaseTwoPool connections, ParticipatingDatabase database, DatabaseChecker checker, SettingsGuard guard) {
 
     public String source() {
         return database.source();

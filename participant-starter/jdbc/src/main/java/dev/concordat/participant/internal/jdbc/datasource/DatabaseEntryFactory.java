@@ -4,12 +4,13 @@ import dev.concordat.participant.internal.jdbc.database.AdmissionCheck;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
 import dev.concordat.participant.internal.jdbc.dialect.Dialects;
+import dev.concordat.participant.internal.jdbc.dialect.DurabilityPolicy;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 
-/** Creates the phase-two connections, the resource and the {@link DatabaseChecker} of a database. Thread-safe. */
+/** Creates the phase-two connections, the resource and the checks of a database. Thread-safe. */
 final class DatabaseEntryFactory {
 
     private final Dialects dialects;
@@ -17,6 +18,7 @@ final class DatabaseEntryFactory {
     private final DataSourceRegistry.Settings settings;
     private volatile boolean refusesSharedPools;
     private volatile BooleanSupplier prepareOptional = () -> false;
+    private volatile DurabilityPolicy durability = DurabilityPolicy.STRICT;
 
     DatabaseEntryFactory(
             Dialects dialects, DataSourceRegistry.ResourceFactory resources, DataSourceRegistry.Settings settings) {
@@ -36,13 +38,16 @@ final class DatabaseEntryFactory {
                 phaseTwo -> resources.resource(phaseTwo, connections.applicationPoolSize()),
                 admission);
         database.watch().configure(connections.probe(dialects), connections::reconnect);
-        return new DatabaseEntry(
-                connections,
-                database,
-                new DatabaseChecker(
-                        connections.forStatus(database.watch()::hasLongWaits),
-                        database.resource().owner(),
-                        () -> !prepareOptional.getAsBoolean()));
+        DatabaseChecker checker = new DatabaseChecker(
+                connections.forStatus(database.watch()::hasLongWaits),
+                database.resource().owner(),
+                () -> !prepareOptional.getAsBoolean());
+        SettingsGuard guard = new SettingsGuard(database, () -> checker.checkSettings(durability), System::nanoTime);
+        return new DatabaseEntry(connections, database, checker, guard);
+    }
+
+    void setDurability(DurabilityPolicy policy) {
+        durability = policy;
     }
 
     void setPrepareOptional(BooleanSupplier condition) {

@@ -5,7 +5,6 @@ import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
-import dev.concordat.participant.internal.jdbc.dialect.DurabilityPolicy;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
@@ -42,7 +41,7 @@ final class DatabaseEntryStartup {
     private final Set<DatabaseEntry> classified = new HashSet<>();
     private final Set<DatabaseEntry> awaitingMigrations = new HashSet<>();
     private Predicate<ParticipatingDatabase> postponesFence = database -> false;
-    private DurabilityPolicy durability = DurabilityPolicy.STRICT;
+    private boolean running;
 
     DatabaseEntryStartup(
             DatabaseEntries entries,
@@ -55,8 +54,9 @@ final class DatabaseEntryStartup {
         this.complete = complete;
     }
 
-    void setDurability(DurabilityPolicy policy) {
-        durability = policy;
+    /** Records that the service has started. */
+    void markRunning() {
+        running = true;
     }
 
     void setFencePostponement(Predicate<ParticipatingDatabase> condition) {
@@ -194,7 +194,10 @@ final class DatabaseEntryStartup {
             }
             entry.checker().setExpectsFence(!postponed);
             entry.checker().checkAtStartup(entry.source());
-            admit(entry);
+            checkSettings(entry);
+            if (!awaitingMigrations.contains(entry)) {
+                runTrial(entry);
+            }
         } catch (UnfitDatabaseException e) {
             onFailedCheck(entry, e);
         }
@@ -230,24 +233,18 @@ final class DatabaseEntryStartup {
         untried.put(entry, application);
     }
 
-    /** Runs the checks whose failure also rejects the branches of a service that is already running. */
-    private void admit(DatabaseEntry entry) {
-        if (untried.containsKey(entry)) {
-            reject(entry, entry.checker().durabilityFindings(durability, entry.source()));
+    /** Only the start fails. Otherwise the database stays, so that it finishes its branches and accepts new ones later. */
+    private void checkSettings(DatabaseEntry entry) {
+        if (running || optional.contains(entry)) {
+            entry.guard().check();
+        } else {
+            entry.guard().requireFit();
         }
-        if (!awaitingMigrations.contains(entry)) {
-            runTrial(entry);
-        }
-        failedTrials.remove(entry.source());
     }
 
-    private void reject(DatabaseEntry entry, List<Diagnosis> findings) {
-        if (!findings.isEmpty()) {
-            failedTrials.put(
-                    entry.source(),
-                    findings.get(0).problem() + ". " + findings.get(0).remedy());
-            throw new UnfitDatabaseException(findings);
-        }
+    private void reject(DatabaseEntry entry, Diagnosis finding) {
+        failedTrials.put(entry.source(), finding.problem() + ". " + finding.remedy());
+        throw new UnfitDatabaseException(List.of(finding));
     }
 
     /** A server without prepared transactions has passed the check only if this service does not need them. */
@@ -255,15 +252,19 @@ final class DatabaseEntryStartup {
         ConnectionSupplier application = untried.get(entry);
         DatabaseStatus status = entry.checker().lastStatus();
         if (application != null && (status == null || status.slots() != 0)) {
-            new BranchTrial(entry, application).run().ifPresent(finding -> reject(entry, List.of(finding)));
+            new BranchTrial(entry, application).run().ifPresent(finding -> reject(entry, finding));
         }
         untried.remove(entry);
+        failedTrials.remove(entry.source());
     }
 
-    /** Returns why a database that was first reached after the start takes no branches; null if it does. Thread-safe. */
+    /** Returns why a database takes no branches; null if it does. An account that may only read has nothing to lose. Thread-safe. */
     @Nullable
-    String refusal(String source) {
-        return failedTrials.get(source);
+    String refusal(DatabaseEntry entry) {
+        String failedTrial = failedTrials.get(entry.source());
+        return failedTrial != null || entries.isReader(entry)
+                ? failedTrial
+                : entry.guard().refusal();
     }
 
     /** Initializes the databases that have become reachable as a primary, and repeats the trials that have failed. */
@@ -274,7 +275,7 @@ final class DatabaseEntryStartup {
         for (DatabaseEntry entry : List.copyOf(untried.keySet())) {
             if (failedTrials.containsKey(entry.source())) {
                 try {
-                    admit(entry);
+                    runTrial(entry);
                 } catch (UnfitDatabaseException e) {
                     LOG.debug("A trial branch has failed again, dataSource={}", entry.source(), e);
                 }

@@ -56,5 +56,6 @@ final class DatabaseMonitor {
             }
         }
         entry.database().fireCompletedCallbacks();
+        entry.guard().checkIfDue();
     }
 }

@@ -30,6 +30,10 @@ final class OptionalSources {
         refusals.remove(DataSourceChain.unwrapPool(source));
     }
 
+    boolean contains(DatabaseEntry entry) {
+        return refusals.containsKey(poolOf(entry));
+    }
+
     private static DataSource poolOf(DatabaseEntry entry) {
         return DataSourceChain.unwrapPool(entry.connections().applicationDataSource());
     }
@@ -67,7 +71,7 @@ final class OptionalSources {
     }
 
     private boolean isRemoved(DatabaseEntry entry) {
-        return refusals.containsKey(poolOf(entry)) && entry.connections().isApplicationPoolClosed();
+        return contains(entry) && entry.connections().isApplicationPoolClosed();
     }
 
     private void retire(DatabaseEntry entry) {

@@ -86,31 +86,13 @@ public final class DatabaseChecker {
         return checks.get().replicationRisks();
     }
 
-    /** Returns the settings that can lose a branch and that the policy rejects; none if they cannot be read. */
-    public List<Diagnosis> durabilityFindings(DurabilityPolicy policy, String source) {
-        try {
-            List<Diagnosis> findings = policy.findings(checks.get());
-            if (findings.isEmpty()) {
-                warnOfReplication(source);
-            }
-            return findings;
-        } catch (DataAccessException e) {
-            LOG.warn("Could not check the durability settings, dataSource={}, problem={}", source, e.toString());
-            return List.of();
-        }
-    }
-
-    /** Logs the risks that no policy rejects. */
-    private void warnOfReplication(String source) {
-        for (ReplicationRisk risk : replicationRisks()) {
-            if (!risk.asynchronous()) {
-                LOG.warn(
-                        "A failover of this database can leave a global transaction half committed, dataSource={}, problem={}, remedy={}",
-                        source,
-                        risk.problem(),
-                        risk.remedy());
-            }
-        }
+    /**
+     * Queries the settings that can change while the service runs.
+     *
+     * @throws DataAccessException if they cannot be read
+     */
+    public SettingsReport checkSettings(DurabilityPolicy policy) {
+        return policy.check(checks.get());
     }
 
     /**

@@ -25,6 +25,16 @@ public interface DatabaseChecks {
         return status;
     }
 
+    /** Queries those requirements of {@link #requireSupported} that a running server, or its successor, can stop meeting. */
+    default List<Diagnosis> unsupportedSettings() {
+        return List.of();
+    }
+
+    /** Queries the sessions that receive the writes of a branch before its outcome. */
+    default LogReaders logReaders() {
+        return LogReaders.NONE;
+    }
+
     /** Queries the settings with which a crash could lose a prepared or committed branch. */
     List<Diagnosis> unflushedCommits();
 

@@ -3,20 +3,17 @@ package dev.concordat.participant.internal.jdbc.mysql;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecks;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
+import dev.concordat.participant.internal.jdbc.dialect.LogReaders;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.internal.transaction.branch.Gid;
-import dev.concordat.protocol.internal.MySqlReplication;
 import dev.concordat.protocol.internal.ReplicationRisk;
 import dev.concordat.protocol.internal.XaName;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -34,10 +31,12 @@ final class MySqlChecks implements DatabaseChecks {
 
     private final MySqlDatabase database;
     private final XaRecover xaRecover;
+    private final BinaryLog binaryLog;
 
     MySqlChecks(MySqlDatabase database) {
         this.database = database;
         this.xaRecover = new XaRecover(database);
+        this.binaryLog = new BinaryLog(database.jdbc());
     }
 
     /** Uses the given connection only, because the pool may have no second one. */
@@ -45,11 +44,7 @@ final class MySqlChecks implements DatabaseChecks {
     public void requireSupported(DatabaseMetaData product) throws SQLException {
         JdbcOperations jdbc = new JdbcTemplate(new SingleConnectionDataSource(product.getConnection(), true));
         try {
-            List<Diagnosis> findings =
-                    new ArrayList<>(ServerVariables.read(jdbc).findings());
-            if (findings.isEmpty()) {
-                missingPrivilege(jdbc).ifPresent(findings::add);
-            }
+            List<Diagnosis> findings = new ArrayList<>(unsupportedSettings(jdbc));
             HostList.problem(product.getConnection()).ifPresent(findings::add);
             if (jdbc.queryForObject("select database()", String.class) == null) {
                 findings.add(new Diagnosis(
@@ -62,6 +57,16 @@ final class MySqlChecks implements DatabaseChecks {
         } catch (DataAccessException e) {
             throw new SQLException("Could not check the server", e);
         }
+    }
+
+    @Override
+    public List<Diagnosis> unsupportedSettings() {
+        return unsupportedSettings(database.jdbc());
+    }
+
+    private static List<Diagnosis> unsupportedSettings(JdbcOperations jdbc) {
+        List<Diagnosis> findings = ServerVariables.read(jdbc).findings();
+        return findings.isEmpty() ? missingPrivilege(jdbc).stream().toList() : findings;
     }
 
     private static Optional<Diagnosis> missingPrivilege(JdbcOperations jdbc) {
@@ -127,24 +132,12 @@ final class MySqlChecks implements DatabaseChecks {
 
     @Override
     public List<ReplicationRisk> replicationRisks() {
-        Map<String, String> values = new HashMap<>();
-        for (String query : MySqlReplication.QUERIES) {
-            database.jdbc().query(query, row -> {
-                values.put(row.getString(1).toLowerCase(Locale.ROOT), row.getString(2));
-            });
-        }
-        List<String> commands = database.jdbc().query("show processlist", (row, number) -> row.getString("Command"));
-        return new MySqlReplication(values, commands.stream().anyMatch(MySqlReplication::isReplicaSession))
-                .risks(this::mayHaveRegisteredReplicas);
+        return binaryLog.replicationRisks();
     }
 
-    private boolean mayHaveRegisteredReplicas() {
-        try {
-            return !database.jdbc().queryForList(MySqlReplication.REGISTERED).isEmpty();
-        } catch (DataAccessException e) {
-            LOG.debug("Could not list the replicas, so every reader of the binary log counts as one", e);
-            return true;
-        }
+    @Override
+    public LogReaders logReaders() {
+        return binaryLog.readers();
     }
 
     @Override
@@ -154,7 +147,14 @@ final class MySqlChecks implements DatabaseChecks {
 
     @Override
     public void checkOnce(String source) {
-        if (ServerVariables.read(database.jdbc()).isAurora()) {
+        ServerVariables variables = ServerVariables.read(database.jdbc());
+        if (variables.hasBinaryLog() && !binaryLog.showsReaders()) {
+            LOG.warn(
+                    "The user lacks PROCESS, so the starter cannot see readers of the binary log, such as Debezium, which"
+                            + " would publish aborted writes, dataSource={}",
+                    source);
+        }
+        if (variables.isAurora()) {
             LOG.warn(
                     "The server is Aurora, where prepared transactions can make recovery take very long. Follow the vendor's"
                             + " advice on XA transactions, dataSource={}",

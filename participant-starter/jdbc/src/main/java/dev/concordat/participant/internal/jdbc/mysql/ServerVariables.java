@@ -113,6 +113,10 @@ record ServerVariables(Map<String, String> values) {
                 .toArray();
     }
 
+    boolean hasBinaryLog() {
+        return get("log_bin").equals("ON");
+    }
+
     boolean isAurora() {
         return values.containsKey("aurora_version");
     }
@@ -125,7 +129,7 @@ record ServerVariables(Map<String, String> values) {
             settings.add(new Diagnosis(
                     "innodb_flush_log_at_trx_commit is " + flush, "Set innodb_flush_log_at_trx_commit=1."));
         }
-        if (get("log_bin").equals("ON") && !get("sync_binlog").equals("1")) {
+        if (hasBinaryLog() && !get("sync_binlog").equals("1")) {
             settings.add(new Diagnosis("sync_binlog is " + get("sync_binlog"), "Set sync_binlog=1."));
         }
         if (get("innodb_flush_method").equals("nosync")) {

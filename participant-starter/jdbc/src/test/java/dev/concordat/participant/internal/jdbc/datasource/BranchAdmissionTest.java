@@ -65,7 +65,7 @@ class BranchAdmissionTest {
         when(database.metadata())
                 .thenReturn(
                         Optional.of(new ConnectionMetadata(HERE, "orders", "app", "app", false, "0", false, 1, false)));
-        return new DatabaseEntry(mock(), database, mock(DatabaseChecker.class));
+        return new DatabaseEntry(mock(), database, mock(DatabaseChecker.class), mock());
     }
 
     @Test

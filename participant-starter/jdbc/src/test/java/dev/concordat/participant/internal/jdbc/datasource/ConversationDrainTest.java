@@ -44,7 +44,7 @@ class ConversationDrainTest {
         when(resource.held()).thenReturn(held);
         ParticipatingDatabase database = mock();
         when(database.resource()).thenReturn(resource);
-        return new DatabaseEntry(mock(), database, mock());
+        return new DatabaseEntry(mock(), database, mock(), mock());
     }
 
     private ConversationDrain started(@Nullable Duration requestTimeout) {

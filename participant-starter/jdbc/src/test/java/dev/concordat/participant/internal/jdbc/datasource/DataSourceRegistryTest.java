@@ -19,6 +19,7 @@ import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
+import dev.concordat.participant.internal.jdbc.dialect.DurabilityPolicy;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.Gid;
@@ -35,6 +36,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
@@ -44,6 +46,7 @@ class DataSourceRegistryTest {
     private static final Gid.Owner OWNER = new Gid.Owner("concordat", new ParticipantName("bank"));
 
     private static final String PROCESS = "select pg_catalog.pg_backend_pid()";
+    private static final String FSYNC = "current_setting('fsync')";
 
     private final List<String> events = new ArrayList<>();
     private final HeldTransactions held = mock(HeldTransactions.class, RETURNS_MOCKS);
@@ -236,17 +239,81 @@ class DataSourceRegistryTest {
         register("orders", orders);
         dataSources.verify();
         orders.withIdentity(1, "app", false).failOn("commit prepared", "42501");
-        BranchScope scope = mock();
-        when(scope.cluster()).thenReturn(OwningCluster.STANDARD);
-        when(scope.transaction()).thenReturn(TransactionId.of(0, new byte[10]));
 
         dataSources.checkDatabases();
-        assertThat(databases.all().get(0).admission().refusal(scope)).contains("could not commit or roll back");
+        assertThat(refusal()).contains("could not commit or roll back");
 
         orders.returnRows("commit prepared", "value");
         dataSources.checkDatabases();
-        assertThat(String.valueOf(databases.all().get(0).admission().refusal(scope)))
-                .doesNotContain("trial");
+        assertThat(refusal()).doesNotContain("trial");
+    }
+
+    private String refusal() {
+        BranchScope scope = mock();
+        when(scope.cluster()).thenReturn(OwningCluster.STANDARD);
+        when(scope.transaction()).thenReturn(TransactionId.of(0, new byte[10]));
+        return String.valueOf(databases.all().get(0).admission().refusal(scope));
+    }
+
+    @Test
+    void settingsThatCannotBeReadRefuseBranchesUntilTheyCan() {
+        register("orders", orders.failOn(FSYNC, "42501"));
+        dataSources.verify();
+        assertThat(refusal()).contains("could not be checked");
+
+        orders.returnRows(FSYNC, "value");
+
+        assertThat(refusal()).doesNotContain("could not be checked");
+    }
+
+    @Test
+    void replicationNeedNotBeReadableIfAsynchronousReplicasAreAllowed() {
+        dataSources.setDurability(new DurabilityPolicy(false, true, Set.of()));
+        register("orders", orders.failOn("pg_stat_replication", "42501"));
+        dataSources.verify();
+
+        assertThat(refusal()).doesNotContain("could not be checked");
+    }
+
+    @Test
+    void theFirstBranchAfterAFailoverChecksTheNewServer() {
+        register("orders", orders);
+        dataSources.verify();
+
+        orders.startedAt(5).withIdentity(1, "app", false).returnValue(FSYNC, 1);
+        databases.all().get(0).refresh();
+
+        assertThat(refusal()).contains("fsync is off");
+    }
+
+    @Test
+    void aTenantWithUnsafeSettingsStaysAndRefusesBranchesUntilTheyAreCorrected() {
+        dataSources.registerRouted("tenants[a]", orders.returnValue(FSYNC, 1), events::add);
+        dataSources.verify();
+
+        assertRefusesUntilFsyncIsOn();
+    }
+
+    @Test
+    void aDataSourceWithUnsafeSettingsCanBeCreatedInARunningService() {
+        dataSources.verify();
+        dataSources.checkDatabases();
+
+        register("orders", orders.returnValue(FSYNC, 1));
+
+        assertRefusesUntilFsyncIsOn();
+    }
+
+    private void assertRefusesUntilFsyncIsOn() {
+        assertThat(members()).hasSize(1);
+        assertThat(refusal()).contains("fsync is off");
+        assertThat(dataSources.admission().resourceRefusal()).contains("fsync is off");
+
+        orders.returnRows(FSYNC, "value");
+        dataSources.checkDatabases();
+
+        assertThat(refusal()).doesNotContain("fsync");
+        assertThat(dataSources.admission().resourceRefusal()).isNull();
     }
 
     @Test

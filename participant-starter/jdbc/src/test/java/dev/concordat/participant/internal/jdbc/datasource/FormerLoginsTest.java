@@ -22,7 +22,7 @@ class FormerLoginsTest {
         when(connections.applicationDataSource()).thenReturn(of);
         when(connections.hasLoginChanged()).thenReturn(strange);
         when(connections.isFormerLogin()).thenReturn(former);
-        return new DatabaseEntry(connections, mock(ParticipatingDatabase.class), mock());
+        return new DatabaseEntry(connections, mock(ParticipatingDatabase.class), mock(), mock());
     }
 
     private static DatabaseEntry former(DataSource of) {

@@ -58,7 +58,7 @@ class JdbcHolderLocatorTest {
         when(resource.held()).thenReturn(held);
         when(held.instance()).thenReturn("i-1");
         when(resource.findRemoteHolder(ID)).thenReturn(Optional.of("i-2"));
-        reachable = new DatabaseEntry(mock(), database, mock(DatabaseChecker.class));
+        reachable = new DatabaseEntry(mock(), database, mock(DatabaseChecker.class), mock());
         when(dataSources.entries()).thenReturn(List.of(reachable));
     }
 
@@ -161,7 +161,8 @@ class JdbcHolderLocatorTest {
         when(database.hasFailedScan()).thenReturn(known);
         when(down.held()).thenReturn(held);
         when(down.findRemoteHolder(ID)).thenThrow(new CannotGetJdbcConnectionException("down"));
-        List<DatabaseEntry> both = List.of(new DatabaseEntry(mock(), database, mock(DatabaseChecker.class)), reachable);
+        List<DatabaseEntry> both =
+                List.of(new DatabaseEntry(mock(), database, mock(DatabaseChecker.class), mock()), reachable);
         when(dataSources.entries()).thenReturn(both);
         TransactionHeader call =
                 new TransactionHeader(ID, Duration.ofSeconds(1), new BranchId("2")).withPrepare(PrepareMode.ON_REQUEST);
