@@ -1423,6 +1423,13 @@ paths:
           \ \"Orders.place\";initiator=\"orders\". A malformed value is ignored"
         schema:
           type: string
+      - name: Concordat-Commit
+        in: header
+        description: "With the value ruled-out, the initiator states that no coordinator\
+          \ has accepted a commit request. An id that is older than the cluster's\
+          \ log needs it"
+        schema:
+          type: string
       - name: Concordat-Operator
         in: header
         description: "With the value true, a cluster without tokens records this request\

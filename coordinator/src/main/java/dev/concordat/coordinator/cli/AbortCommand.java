@@ -60,11 +60,8 @@ final class AbortCommand implements ShellCommand {
     }
 
     private static Result abort(Session session, TransactionId id, String body) {
-        // The coordinators accept an initiator's abort of some lost transactions, which an operator must not guess.
-        CoordinatorResponse found = session.transactions().transaction(id);
-        CoordinatorResponse response = found.isProblem() && found.slug().equals("outcome-forgotten")
-                ? found
-                : session.coordinators().post("v1/transactions/" + id + "/abort", "transaction", body);
+        CoordinatorResponse response =
+                session.coordinators().post("v1/transactions/" + id + "/abort", "transaction", body);
         if (response.status() >= SERVER_ERROR) {
             // The abort may have been applied, so this is no refusal.
             throw response.failure();

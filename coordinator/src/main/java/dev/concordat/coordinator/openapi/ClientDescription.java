@@ -3,6 +3,7 @@ package dev.concordat.coordinator.openapi;
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
 import dev.concordat.protocol.AwaitHeader;
+import dev.concordat.protocol.CommitHeader;
 import dev.concordat.protocol.internal.OperatorHeader;
 import dev.concordat.protocol.internal.OriginHeader;
 import io.swagger.v3.oas.models.Components;
@@ -61,6 +62,11 @@ public final class ClientDescription implements OpenApiCustomizer {
                     AwaitHeader.NAME,
                     Set.of("commit", "commits"),
                     "With the value completion, the request waits briefly until the branches have committed"),
+            new Header(
+                    CommitHeader.NAME,
+                    Set.of("abort"),
+                    "With the value ruled-out, the initiator states that no coordinator has accepted a commit request."
+                            + " An id that is older than the cluster's log needs it"),
             new Header(
                     OperatorHeader.NAME,
                     Set.of("abort", "releaseLock", "releaseLockByQuery"),

@@ -10,6 +10,7 @@ import dev.concordat.coordinator.transaction.Command.RecordAction;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.OperatorAbort;
 import dev.concordat.coordinator.transaction.Reply;
+import dev.concordat.protocol.CommitHeader;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import jakarta.servlet.http.HttpServletRequest;
@@ -34,6 +35,7 @@ final class Aborts {
     GlobalTransaction abort(
             TransactionId id, @Nullable String reason, List<BranchSpec> branches, HttpServletRequest http) {
         Requester requester = Requesters.of(http);
+        boolean commitRuledOut = CommitHeader.RULED_OUT.equals(http.getHeader(CommitHeader.NAME));
         if (requester.origin() == null && Operators.intervenes(http, null, !branches.isEmpty())) {
             GlobalTransaction known = coordinator.read().table().find(id);
             List<ParticipantName> reported = coordinator.openTransactions().participantsOf(id);
@@ -42,10 +44,15 @@ final class Aborts {
             if (Operators.intervenes(http, known == null ? null : known.header().owner(), !isOfService)) {
 
                 return abortAsOperator(
-                        id, branches, requester, Operators.action(http, "abort", id.value(), reason), reported);
+                        id,
+                        branches,
+                        requester,
+                        Operators.action(http, "abort", id.value(), reason),
+                        reported,
+                        commitRuledOut);
             }
         }
-        return Rejections.transactionOrThrow(coordinator.abort(id, reason, branches, requester));
+        return Rejections.transactionOrThrow(coordinator.abort(id, reason, branches, requester, null, commitRuledOut));
     }
 
     private GlobalTransaction abortAsOperator(
@@ -53,11 +60,13 @@ final class Aborts {
             List<BranchSpec> branches,
             Requester requester,
             RecordAction action,
-            List<ParticipantName> reported) {
+            List<ParticipantName> reported,
+            boolean commitRuledOut) {
         OperatorAbort abort = new OperatorAbort(action.operator(), reported);
         Reply.Accepted accepted = actionLog.recordingFailure(
                 action,
-                () -> Rejections.acceptedOrThrow(coordinator.abort(id, action.reason(), branches, requester, abort)));
+                () -> Rejections.acceptedOrThrow(
+                        coordinator.abort(id, action.reason(), branches, requester, abort, commitRuledOut)));
         OperatorAbort stored = accepted.transaction().header().operatorAbort();
         // A repeated request is the same action.
         if (!accepted.changed() && (stored == null || !stored.operator().equals(action.operator()))) {

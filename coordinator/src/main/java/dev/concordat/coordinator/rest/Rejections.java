@@ -79,14 +79,16 @@ final class Rejections {
                         .because("The transaction's id is older than this cluster's log, which was created at "
                                 + older.start().instant()
                                 + ". An earlier log may have committed or aborted it: finish its branches with the command"
-                                + " lost. If the transaction is new, its initiator's clock is behind.")
+                                + " lost. If the transaction is new, its initiator's clock is behind. An initiator that has"
+                                + " never requested the commit can abort with the header Concordat-Commit: ruled-out.")
                         .withTransaction(older.transaction());
             case Rejection.AbortUnproven unproven ->
                 Problem.UNAVAILABLE
                         .because(
-                                "A vote failed, but the transaction's id is older than this cluster's log, and an earlier"
+                                "The commit failed, but the transaction's id is older than this cluster's log, and an earlier"
                                         + " log may have committed it. Nothing was decided: retry the request, or abort with the"
-                                        + " branch list if no earlier commit request can have reached a coordinator.")
+                                        + " header Concordat-Commit: ruled-out if no coordinator can have accepted an earlier"
+                                        + " commit request.")
                         .withTransaction(unproven.transaction());
             case Rejection.IdFromTheFuture future ->
                 Problem.ID_FROM_THE_FUTURE

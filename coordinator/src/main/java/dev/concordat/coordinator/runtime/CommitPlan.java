@@ -6,12 +6,15 @@ import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.Committed;
 import dev.concordat.coordinator.transaction.CoordinatorState;
+import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.LogTime;
+import dev.concordat.coordinator.transaction.OlderIdRules;
 import dev.concordat.coordinator.transaction.Protocol;
 import dev.concordat.coordinator.transaction.Rejection;
 import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.Decision;
 import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.internal.AbortPrefix;
 import dev.concordat.protocol.internal.ReceiptTotals;
@@ -98,7 +101,17 @@ final class CommitPlan {
     }
 
     private Reply dryRun(CoordinatorState state, long wallMillis) {
-        return Protocol.apply(state, proposal, new LogTime(wallMillis)).reply();
+        Rejection refusal = OlderIdRules.refusalOf(state, proposal);
+        if (refusal != null) {
+            return new Reply.Rejected(refusal);
+        }
+        Reply reply = Protocol.apply(state, proposal, new LogTime(wallMillis)).reply();
+        // After the deadline a commit aborts its branches, some of which a lost log may have committed (I14).
+        return reply instanceof Reply.Accepted(Decided decided, boolean _)
+                        && decided.decision() == Decision.ABORT
+                        && OlderIdRules.needsEvidence(state, commitSpec.id())
+                ? new Reply.Rejected(new Rejection.AbortUnproven(commitSpec.id()))
+                : reply;
     }
 
     /** Applies the command unless a dry run shows that it would change nothing. */

@@ -2,12 +2,17 @@ package dev.concordat.coordinator.runtime;
 
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
+import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.internal.Origin;
 import dev.concordat.protocol.internal.ReceiptTotals;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +70,24 @@ public record CommitSpec(
     CommitSpec withOrigin(@Nullable Origin newOrigin) {
         return new CommitSpec(
                 id, branches, receipts, votingTimeout, awaitCompletion, owner, operator, trace, calls, newOrigin);
+    }
+
+    /** Returns a copy whose prepared branches must vote again. Their receipts were checked with their first vote. */
+    CommitSpec withoutPreparedVotes() {
+        Set<BranchId> repeated = new HashSet<>();
+        List<BranchSpec> unvoted = new ArrayList<>();
+        for (BranchSpec spec : branches) {
+            // A step keeps its vote, because a commit cancels a step that has none.
+            if (spec.vote() == Vote.PREPARED && !spec.step()) {
+                repeated.add(spec.branch());
+                unvoted.add(spec.withVote(null));
+            } else {
+                unvoted.add(spec);
+            }
+        }
+        ReceiptTotals totals = receipts.withExempt(repeated);
+        return new CommitSpec(
+                id, unvoted, totals, votingTimeout, awaitCompletion, owner, operator, trace, calls, origin);
     }
 
     /** Whether a listed branch has no vote. */

@@ -8,6 +8,7 @@ import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.LogStart;
+import dev.concordat.coordinator.transaction.OlderIdRules;
 import dev.concordat.coordinator.transaction.OperatorAbort;
 import dev.concordat.coordinator.transaction.Rejection;
 import dev.concordat.coordinator.transaction.Reply;
@@ -83,13 +84,13 @@ public final class Coordinator {
      * @throws RecentlyRestoredException if transactions cannot begin yet after a restore
      */
     public Reply begin(@Nullable String name, Duration timeout, Requester requester) {
-        return begin(ids.next(), name, null, timeout, false, null, null, requester);
+        return begin(nextId(), name, null, timeout, false, null, null, requester);
     }
 
     /** Like {@link #begin}, and lets calls join with the ticket. */
     public Reply beginWithTicket(
             @Nullable String name, @Nullable String label, Duration timeout, String ticket, Requester requester) {
-        return begin(ids.next(), name, label, timeout, false, TicketContext.hashOf(ticket), null, requester);
+        return begin(nextId(), name, label, timeout, false, TicketContext.hashOf(ticket), null, requester);
     }
 
     /**
@@ -104,7 +105,7 @@ public final class Coordinator {
             Duration timeout,
             @Nullable HeartbeatTerms heartbeat,
             Requester requester) {
-        return begin(id == null ? ids.next() : id, name, label, timeout, true, null, heartbeat, requester);
+        return begin(id == null ? nextId() : id, name, label, timeout, true, null, heartbeat, requester);
     }
 
     private Reply begin(
@@ -126,30 +127,48 @@ public final class Coordinator {
                 id, name, timeout, requester.principal(), saga, ticketHash, requester.origin(), heartbeat, label));
     }
 
+    /** Never returns an id that is older than the log, whose start may be ahead of this node's clock. */
+    private TransactionId nextId() {
+        return ids.notBefore(LogStart.of(log.applied()).millis());
+    }
+
+    /** Applies a command that needs a known transaction. An older id is never reported as unknown, which would deny a commit. */
+    private Reply applyToKnown(Command.OfTransaction command) {
+        Reply reply = log.apply(command);
+        return reply instanceof Reply.Rejected(Rejection.TransactionUnknown _)
+                        && LogStart.isAfter(log.applied(), command.id())
+                ? olderThanLog(log.applied(), command.id())
+                : reply;
+    }
+
+    private static Reply olderThanLog(CoordinatorState state, TransactionId id) {
+        return new Reply.Rejected(new Rejection.OlderThanLog(id, LogStart.of(state)));
+    }
+
     /** Adds a branch, or a vote to a branch. */
     public Reply enlist(TransactionId id, BranchSpec branch, Requester requester) {
-        OwnedCall enlist = (owner, operator) -> log.apply(new Command.Enlist(id, branch, owner));
+        OwnedCall enlist = (owner, operator) -> applyToKnown(new Command.Enlist(id, branch, owner));
         return enlist.execute(requester);
     }
 
     /** Records a call whose ticket has been checked. */
     public Reply report(Command.ReportCall report) {
-        return log.apply(report);
+        return applyToKnown(report);
     }
 
     /** Suspends a saga, which not even an operator can do for its owner. */
     public Reply suspend(Command.Suspend command) {
-        return log.apply(command);
+        return applyToKnown(command);
     }
 
     /** Resumes a saga, on the same terms as {@link #suspend}. */
     public Reply resume(Command.Resume command) {
-        return log.apply(command);
+        return applyToKnown(command);
     }
 
     /** Cancels a turn of a saga, on the same terms as {@link #suspend}. */
     public Reply cancelTurn(Command.CancelTurn command) {
-        return log.apply(command);
+        return applyToKnown(command);
     }
 
     /**
@@ -184,11 +203,15 @@ public final class Coordinator {
             @Nullable String operator,
             Requester requester,
             @Nullable Consumer<SharedVoting.Request> sharedVotes) {
+        // A lost log may have rolled back a branch since its vote (I14).
+        CommitSpec spec = OlderIdRules.needsEvidence(log.applied(), commitSpec.id())
+                ? commitSpec.withoutPreparedVotes()
+                : commitSpec;
         return new CommitFlow(
                 log,
                 voting,
                 clock,
-                commitSpec.withCaller(owner, operator, requester.trace()).withOrigin(requester.origin()),
+                spec.withCaller(owner, operator, requester.trace()).withOrigin(requester.origin()),
                 sharedVotes);
     }
 
@@ -248,26 +271,31 @@ public final class Coordinator {
      * @param text the caller's reason, for the timeline
      */
     public Reply abort(TransactionId id, @Nullable String text, List<BranchSpec> branches, Requester requester) {
-        return abort(id, text, branches, requester, null);
+        return abort(id, text, branches, requester, null, false);
     }
 
-    /** Like {@link #abort(TransactionId, String, List, Requester)}, and records an operator's action if there is one. */
+    /**
+     * Like {@link #abort(TransactionId, String, List, Requester)}, and records an operator's action if there is one.
+     *
+     * @param commitRuledOut whether the initiator states that no coordinator has accepted a commit request
+     */
     public Reply abort(
             TransactionId id,
             @Nullable String text,
             List<BranchSpec> branches,
             Requester requester,
-            @Nullable OperatorAbort byOperator) {
+            @Nullable OperatorAbort byOperator,
+            boolean commitRuledOut) {
         transactionAdmission.admitAbort(id, log.applied());
-        if (branches.isEmpty()
-                && LogStart.isPrecededBy(log.applied(), id)
-                && openTransactions().isInquired(id)) {
-            // An initiator lists the branches that it knows. Any other caller cannot rule out an earlier commit.
-            return new Reply.Rejected(new Rejection.OlderThanLog(id, LogStart.of(log.applied())));
+        // Only a state at the floor is certain to have the log's start.
+        log.requireLevel(FeatureLevels.FLOOR);
+        boolean needsEvidence = OlderIdRules.needsEvidence(log.applied(), id);
+        if (needsEvidence && !commitRuledOut && OlderIdRules.needsEvidence(log.read(), id)) {
+            return olderThanLog(log.applied(), id);
         }
         // The initiator aborts a deadlock's victim if the leader could not verify the reports, or is of another
-        // cluster.
-        String cycle = AbortPrefix.DEADLOCK.parse(text).orElse(null);
+        // cluster. For an older id, the reason REQUESTED records the initiator's statement.
+        String cycle = needsEvidence ? null : AbortPrefix.DEADLOCK.parse(text).orElse(null);
         return log.apply(new Command.DecideAbort(
                 id,
                 cycle == null ? AbortReason.REQUESTED : AbortReason.DEADLOCK,
@@ -298,6 +326,9 @@ public final class Coordinator {
     /** Computes the reply to a lookup of the transaction in the given state. Pure. */
     static Reply lookup(CoordinatorState state, TransactionId id, long wallMillis) {
         GlobalTransaction transaction = state.table().find(id);
+        if (transaction instanceof Decided && OlderIdRules.needsEvidence(state, id)) {
+            return olderThanLog(state, id);
+        }
         if (transaction != null) {
             return new Reply.Accepted(transaction, false);
         }
@@ -306,7 +337,7 @@ public final class Coordinator {
                     new Rejection.OutcomeLost(id, state.table().lostUntil()));
         }
         if (LogStart.isPrecededBy(state, id)) {
-            return new Reply.Rejected(new Rejection.OlderThanLog(id, LogStart.of(state)));
+            return olderThanLog(state, id);
         }
         Duration age = Duration.ofMillis(wallMillis - id.createdAtMillis());
         boolean tooOld = state.isForgotten(id) || age.compareTo(state.policy().maxLifetime()) > 0;

@@ -7,7 +7,7 @@ import dev.concordat.coordinator.log.NewWork;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
-import dev.concordat.coordinator.transaction.LogStart;
+import dev.concordat.coordinator.transaction.OlderIdRules;
 import dev.concordat.coordinator.transaction.Rejection;
 import dev.concordat.coordinator.transaction.Reply;
 import java.time.Duration;
@@ -165,7 +165,7 @@ public final class GroupCommit implements Proposer {
             return CompletableFuture.failedFuture(new LevelTooLowException(requiredLevel, state.nodes()));
         }
         // I14: a state at the floor has the log's start, which is recorded before the level rises.
-        Rejection refusal = LogStart.refusalOf(state, command);
+        Rejection refusal = OlderIdRules.refusalOf(state, command);
         if (refusal != null) {
             return CompletableFuture.completedFuture(new Reply.Rejected(refusal));
         }

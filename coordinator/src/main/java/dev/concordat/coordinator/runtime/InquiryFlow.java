@@ -69,7 +69,7 @@ final class InquiryFlow {
     private void reportLost(List<BranchInquiry> inquiries) {
         CoordinatorState state = log.applied();
         inquiries.stream()
-                .filter(inquiry -> inquiry.expired() && LogStart.isPrecededBy(state, inquiry.transaction()))
+                .filter(inquiry -> inquiry.expired() && isLeftToOperator(state, inquiry))
                 .findFirst()
                 .filter(inquiry -> isReportDue())
                 .ifPresent(inquiry -> LOGGER.atError()
@@ -80,6 +80,12 @@ final class InquiryFlow {
                                 "A prepared branch is older than this cluster's log, so an earlier log may have committed it."
                                         + " It keeps its locks. Start the coordinators with their previous concordat.data-dir, or"
                                         + " finish it with the command lost"));
+    }
+
+    private static boolean isLeftToOperator(CoordinatorState state, BranchInquiry inquiry) {
+        return LogStart.isAfter(state, inquiry.transaction())
+                && !state.table().unfinished().contains(inquiry.transaction())
+                && InquiryChecks.outcome(state, inquiry) == Outcome.PENDING;
     }
 
     private boolean isReportDue() {

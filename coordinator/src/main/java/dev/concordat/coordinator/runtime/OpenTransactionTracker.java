@@ -191,11 +191,6 @@ public final class OpenTransactionTracker {
                 .toList();
     }
 
-    /** Whether a participant inquires about a branch of the transaction. */
-    boolean isInquired(TransactionId id) {
-        return current(state.get()).stream().anyMatch(key -> key.transaction().equals(id));
-    }
-
     private synchronized Map<TransactionId, List<OpenReport.OpenTransaction>> reported() {
         return reports.byTransaction(clock.instant());
     }

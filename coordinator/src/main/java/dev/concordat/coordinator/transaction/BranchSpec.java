@@ -48,7 +48,7 @@ public record BranchSpec(
         this(branch, participant, callback, vote, null, false);
     }
 
-    public BranchSpec withVote(Vote newVote) {
+    public BranchSpec withVote(@Nullable Vote newVote) {
         return new BranchSpec(branch, participant, callback, newVote, instance, step, name);
     }
 

@@ -56,7 +56,7 @@ final class InquiryRules {
             // No branch can join a decision. A long saga's steps are enlisted before their work.
             boolean mayJoin = transaction instanceof Active active
                     && (active.header().kind() != TransactionKind.LONG_SAGA || active.admitsPrepared(branch, state));
-            return mayJoin ? Outcome.PENDING : Outcome.ABORT;
+            return mayJoin || !OlderIdRules.presumesAbort(state, transaction) ? Outcome.PENDING : Outcome.ABORT;
         }
         if (!(transaction instanceof Decided decided) || mustWait(decided, listed)) {
             return Outcome.PENDING;

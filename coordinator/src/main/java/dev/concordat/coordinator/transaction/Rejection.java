@@ -22,7 +22,7 @@ public sealed interface Rejection {
      */
     record OutcomeLost(TransactionId transaction, LogTime until) implements Rejection {}
 
-    /** The id has no known decision and is older than the {@linkplain LogStart log}. An earlier log may have decided it (R6). */
+    /** The id is older than the {@linkplain LogStart log}, and an earlier log may have decided it (R6). */
     record OlderThanLog(TransactionId transaction, LogTime start) implements Rejection {}
 
     /** The id is older than the {@linkplain LogStart log}, and the reason for its abort does not rule out an earlier commit. */

@@ -101,10 +101,18 @@ class BackupRestoreTest {
             }
             assertThat(commit(node, older).status()).isEqualTo(410);
 
-            assertThat(commit(node, node.idAt(before - 60_000)).status()).isEqualTo(200);
-            assertThat(node.post(path(node.idAt(before - 60_000)) + "/abort", "{}")
+            assertThat(node.post(path(recent) + "/abort", "{" + BRANCHES + "}").status())
+                    .isEqualTo(410);
+            assertThat(node.post(path(recent) + "/commit", "{}").status()).isEqualTo(410);
+            // The listed vote is requested again, from a participant that is unreachable.
+            assertThat(commit(node, recent).status()).isEqualTo(503);
+
+            TransactionId behind = node.idAt(before - 60_000);
+            String[] ruledOut = {"Content-Type", "application/json", "Concordat-Commit", "ruled-out"};
+            assertThat(node.send("POST", path(behind) + "/abort", "{}", ruledOut)
                             .status())
                     .isEqualTo(200);
+            assertThat(outcome(node, behind)).isEqualTo("abort");
             assertThat(outcome(node, node.newId())).isEqualTo("abort");
             assertThat(node.get("/v1/participants").json().toString()).doesNotContain("log-start");
             before = System.currentTimeMillis();

@@ -75,7 +75,8 @@ class ConsoleTest {
         node = RunningNode.start(
                 directory.resolve("data"),
                 "--concordat.security.token-file=" + tokens,
-                "--concordat.console.trace-url=http://tracing.example/{transaction}");
+                "--concordat.console.trace-url=http://tracing.example/{transaction}",
+                RunningNode.OLD_LOG);
         ledger = new FixedResultParticipant("hazard", "neither the prepared transaction nor its fence row is there");
         call("PUT", "/v1/participants/ledger/instances/l1", "{\"url\":\"" + ledger.url() + "\",\"ttl\":\"PT5M\"}");
         closing = commit("monthly closing", "ledger");

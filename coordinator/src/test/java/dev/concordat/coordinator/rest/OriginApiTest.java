@@ -30,7 +30,7 @@ class OriginApiTest {
 
     @BeforeAll
     static void start() {
-        node = RunningNode.start(directory);
+        node = RunningNode.start(directory, RunningNode.OLD_LOG);
     }
 
     @AfterAll

@@ -50,7 +50,8 @@ class OwnershipMatrixTest {
                 viewer       viewer              the-token-of-viewer
                 operator     operator            the-token-of-operator
                 """);
-        node = RunningNode.start(directory.resolve("data"), "--concordat.security.token-file=" + tokens);
+        node = RunningNode.start(
+                directory.resolve("data"), "--concordat.security.token-file=" + tokens, RunningNode.OLD_LOG);
     }
 
     @AfterAll

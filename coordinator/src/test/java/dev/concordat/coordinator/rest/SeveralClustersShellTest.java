@@ -43,8 +43,8 @@ class SeveralClustersShellTest {
     /** Aborts four transactions of ten seconds ago, alternately at b and a. */
     @BeforeAll
     static void start() {
-        a = RunningNode.start(directory.resolve("a"), "--concordat.cluster-id=a");
-        b = RunningNode.start(directory.resolve("b"), "--concordat.cluster-id=b");
+        a = RunningNode.start(directory.resolve("a"), "--concordat.cluster-id=a", RunningNode.OLD_LOG);
+        b = RunningNode.start(directory.resolve("b"), "--concordat.cluster-id=b", RunningNode.OLD_LOG);
         long then = System.currentTimeMillis() - 10_000;
         newestFirst =
                 IntStream.range(0, 4).mapToObj(i -> a.idAt(then - i).value()).toList();

@@ -5,6 +5,7 @@ import dev.concordat.protocol.Vote;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,21 +13,31 @@ import org.jspecify.annotations.Nullable;
  *
  * @param sums for each held branch whose total is known, the sum of the receipts that the initiator has accepted
  * @param required whether a branch without a total commits only if its holder issues no receipts, which its vote shows
+ * @param exempt the branches whose earlier vote the initiator has accepted, and that only repeat it
  */
-public record ReceiptTotals(Map<BranchId, Long> sums, boolean required) {
+public record ReceiptTotals(Map<BranchId, Long> sums, boolean required, Set<BranchId> exempt) {
 
     /** Lets every vote pass. */
     public static final ReceiptTotals UNCHECKED = new ReceiptTotals(Map.of(), false);
 
     public ReceiptTotals {
         sums = Map.copyOf(sums);
+        exempt = Set.copyOf(exempt);
+    }
+
+    public ReceiptTotals(Map<BranchId, Long> sums, boolean required) {
+        this(sums, required, Set.of());
+    }
+
+    public ReceiptTotals withExempt(Set<BranchId> branches) {
+        return new ReceiptTotals(sums, required, branches);
     }
 
     /** Returns a copy in which the sums of a plain REST caller's reported calls take precedence. */
     public ReceiptTotals withReported(Map<BranchId, Long> reported) {
         Map<BranchId, Long> all = new HashMap<>(sums);
         all.putAll(reported);
-        return new ReceiptTotals(all, required);
+        return new ReceiptTotals(all, required, exempt);
     }
 
     /**
@@ -34,7 +45,7 @@ public record ReceiptTotals(Map<BranchId, Long> sums, boolean required) {
      * A vote without a sum matches no total, because it may be the repeat of one that did not. A read-only branch has never written.
      */
     public Optional<String> findMismatch(BranchId branch, @Nullable Vote vote, @Nullable String detail) {
-        if (vote != Vote.PREPARED) {
+        if (vote != Vote.PREPARED || exempt.contains(branch)) {
             return Optional.empty();
         }
         Long total = sums.get(branch);

@@ -3,6 +3,7 @@ package dev.concordat.coordinator.cli.audit;
 import dev.concordat.coordinator.cli.audit.rules.DatabaseReading;
 import dev.concordat.coordinator.cli.audit.rules.Evidence;
 import dev.concordat.coordinator.cli.audit.rules.ParticipantDatabases;
+import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
 import dev.concordat.coordinator.cli.audit.rules.PurgeHorizon;
 import dev.concordat.coordinator.cli.audit.rules.ReportedStatus;
 import dev.concordat.coordinator.cli.client.ClusterClient;
@@ -106,9 +107,28 @@ final class EvidenceCollector {
         lostUntil = clusterClient.lostUntil();
         List<DatabaseReading> readings = lostUntil == null ? List.of() : readDatabases(new TreeSet<>());
         SortedMap<TransactionId, ReportedStatus> statuses = queryStatus(transactionsIn(readings));
+        Instant logStart = clusterClient.logStartedAt();
+        if (logStart != null) {
+            markUnlistedAsLost(readings, statuses, logStart);
+        }
         statuses.values().removeIf(status -> !(status instanceof ReportedStatus.Lost));
         readings = statuses.isEmpty() ? readings : readDatabases(statuses.keySet());
         return evidence(readings, statuses, ParticipantDatabases.of(readings), false);
+    }
+
+    /** The coordinators presume no outcome for a branch of an older transaction that their own decision does not list. */
+    private static void markUnlistedAsLost(
+            List<DatabaseReading> readings, Map<TransactionId, ReportedStatus> statuses, Instant logStart) {
+        readings.stream()
+                .flatMap(reading -> reading.prepared().stream())
+                .map(PreparedBranch::name)
+                .filter(name -> name.transaction().createdAt().isBefore(logStart))
+                .filter(name -> statuses.get(name.transaction()) instanceof ReportedStatus.Known(TransactionView view)
+                        && view.completedAt() != null
+                        && view.branches().stream()
+                                .noneMatch(listed ->
+                                        listed.branch().equals(name.branch().value())))
+                .forEach(name -> statuses.put(name.transaction(), new ReportedStatus.Lost(logStart)));
     }
 
     private Evidence evidence(

@@ -78,8 +78,17 @@ public final class ClusterClient {
 
     /** Returns the time up to which decisions may have been lost, in a restore or with an earlier log; null if there is none. */
     public @Nullable Instant lostUntil() {
+        return latestOf("lostUntil", "logStartedAt");
+    }
+
+    /** Returns the time at which the cluster's log was created, or null if that is not recorded. */
+    public @Nullable Instant logStartedAt() {
+        return latestOf("logStartedAt");
+    }
+
+    private @Nullable Instant latestOf(String... fields) {
         CoordinatorResponse response = get("v1/cluster", "members");
-        return Stream.of("lostUntil", "logStartedAt")
+        return Stream.of(fields)
                 .map(field -> response.result().path(field).asString(""))
                 .filter(time -> !time.isEmpty())
                 .map(Instant::parse)

@@ -15,8 +15,13 @@ public final class TransactionIds {
     }
 
     public TransactionId next() {
+        return notBefore(0);
+    }
+
+    /** Returns an id with the current time, or with the given time if that is later. */
+    public TransactionId notBefore(long millis) {
         byte[] bits = new byte[TransactionId.RANDOM_BYTES];
         random.nextBytes(bits);
-        return TransactionId.of(clock.millis(), bits);
+        return TransactionId.of(Math.max(millis, clock.millis()), bits);
     }
 }

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.coordinator.client;
 
 import dev.concordat.participant.internal.coordinator.request.CommitReply;
 import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.CommitHeader;
 import dev.concordat.protocol.Inquiry;
 import dev.concordat.protocol.OutcomesResponse;
 import dev.concordat.protocol.TransactionId;
@@ -121,19 +122,28 @@ public final class CoordinatorClient {
 
     /** Requests the decision to abort a transaction whose origin the coordinators already have. */
     public CommitReply abort(TransactionId transaction, String reason, List<BranchRequest> branches, Duration budget) {
-        return abort(transaction, null, reason, branches, budget);
+        return abort(transaction, null, reason, branches, false, budget);
     }
 
-    /** Requests the decision to abort. */
+    /**
+     * Requests the decision to abort.
+     *
+     * @param commitRuledOut whether it is certain that no coordinator has accepted a commit request, or will
+     */
     public CommitReply abort(
             TransactionId transaction,
             @Nullable Origin origin,
             String reason,
             List<BranchRequest> branches,
+            boolean commitRuledOut,
             Duration budget) {
-        return observer.observe(
-                "abort",
-                headers -> decisions.abort(transaction, reason, branches, withOrigin(headers, origin), budget));
+        return observer.observe("abort", observed -> {
+            Map<String, String> headers = withOrigin(observed, origin);
+            if (commitRuledOut) {
+                headers.put(CommitHeader.NAME, CommitHeader.RULED_OUT);
+            }
+            return decisions.abort(transaction, reason, branches, headers, budget);
+        });
     }
 
     private static Map<String, String> withOrigin(Map<String, String> others, @Nullable Origin origin) {

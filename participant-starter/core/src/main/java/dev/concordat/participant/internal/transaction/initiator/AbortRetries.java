@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Resends aborts in the background until a coordinator confirms a decision, so that prepared branches do not keep their locks
- * until the transaction times out. Resending is always safe: the first decision in the log wins, and an abort never overturns a
- * commit. Nothing depends on it either: a dropped abort leaves the branches to their timeout.
+ * until the transaction times out. Resending is always safe: the first decision in the log wins, and a log that may lack a
+ * commit accepts only an abort that rules one out. Nothing depends on it either: a dropped abort leaves the branches to their timeout.
  *
  * <p>One request is in flight at a time, on a daemon thread that exists only while aborts are queued. Thread-safe.
  */
@@ -46,6 +46,7 @@ final class AbortRetries {
             @Nullable Origin origin,
             String reason,
             List<BranchRequest> branches,
+            boolean commitRuledOut,
             long expiryNanos,
             Consumer<Boolean> onDecision) {}
 
@@ -59,7 +60,7 @@ final class AbortRetries {
     }
 
     boolean add(TransactionId transaction, String reason, List<BranchRequest> branches, Duration limit) {
-        return add(transaction, null, reason, branches, limit, committed -> {});
+        return add(transaction, null, reason, branches, false, limit, committed -> {});
     }
 
     /**
@@ -74,12 +75,20 @@ final class AbortRetries {
             @Nullable Origin origin,
             String reason,
             List<BranchRequest> branches,
+            boolean commitRuledOut,
             Duration limit,
             Consumer<Boolean> onDecision) {
         if (closed || queue.size() >= capacity) {
             return false;
         }
-        queue.add(new Abort(transaction, origin, reason, branches, System.nanoTime() + limit.toNanos(), onDecision));
+        queue.add(new Abort(
+                transaction,
+                origin,
+                reason,
+                branches,
+                commitRuledOut,
+                System.nanoTime() + limit.toNanos(),
+                onDecision));
         if (sender == null) {
             sender = DaemonThreads.start("concordat-abort-retries", this::run);
         }
@@ -133,8 +142,13 @@ final class AbortRetries {
 
     private boolean send(Abort abort, Duration budget) {
         try {
-            CommitReply reply =
-                    coordinators.abort(abort.transaction(), abort.origin(), abort.reason(), abort.branches(), budget);
+            CommitReply reply = coordinators.abort(
+                    abort.transaction(),
+                    abort.origin(),
+                    abort.reason(),
+                    abort.branches(),
+                    abort.commitRuledOut(),
+                    budget);
             boolean decided = isDecision(reply);
             if (decided) {
                 LOG.info(

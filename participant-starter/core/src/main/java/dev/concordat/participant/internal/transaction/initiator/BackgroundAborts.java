@@ -32,10 +32,15 @@ public final class BackgroundAborts {
         this.clusters = clusters;
     }
 
-    /** Queues an abort after the given reply, which confirmed no decision. */
+    /** Queues an abort after the given reply, which confirmed no decision. The transaction may be committed. */
     public void add(BranchScope scope, String reason, List<BranchRequest> branches, CommitReply reply) {
+        add(scope, reason, branches, false, reply);
+    }
+
+    void add(
+            BranchScope scope, String reason, List<BranchRequest> branches, boolean commitRuledOut, CommitReply reply) {
         TransactionId id = scope.transaction();
-        if (queueAbort(clusters.get(scope.cluster()), scope, reason, branches)) {
+        if (queueAbort(clusters.get(scope.cluster()), scope, reason, branches, commitRuledOut)) {
             LOG.warn(
                     "No coordinator confirmed a decision. Sending an abort in the background, which takes effect unless the"
                             + " transaction is already committed, transaction={}, reply={}",
@@ -65,10 +70,12 @@ public final class BackgroundAborts {
                                 new AbortPrefix(AbortCode.WRONG_CLUSTER.wireName())
                                         .format("the transaction belongs to cluster "
                                                 + scope.cluster().id()),
-                                branches)));
+                                branches,
+                                true)));
     }
 
-    private boolean queueAbort(Cluster cluster, BranchScope scope, String reason, List<BranchRequest> branches) {
+    private boolean queueAbort(
+            Cluster cluster, BranchScope scope, String reason, List<BranchRequest> branches, boolean commitRuledOut) {
         Runnable endHeartbeats = ScopeHeartbeat.continueUntilConfirmed(scope);
         boolean queued = !closed
                 && abortRetries
@@ -78,6 +85,7 @@ public final class BackgroundAborts {
                                 scope.recordedOrigin(),
                                 reason,
                                 branches,
+                                commitRuledOut,
                                 scope.timeLeft().plus(RESEND_MARGIN),
                                 committed -> {
                                     endHeartbeats.run();

@@ -352,13 +352,21 @@ public final class Initiator {
             }
             branches = completion.listForAbort(branches);
         }
+        // The plan aborts only while no commit can have been accepted. But another turn may have committed a saga.
+        boolean commitRuledOut = SagaContext.of(scope).isEmpty();
         CommitReply reply = NO_REPLY;
         try {
             reply = coordinators(scope)
-                    .abort(scope.transaction(), scope.recordedOrigin(), reason, branches, settings.abortBudget());
+                    .abort(
+                            scope.transaction(),
+                            scope.recordedOrigin(),
+                            reason,
+                            branches,
+                            commitRuledOut,
+                            settings.abortBudget());
         } finally {
             if (!AbortRetries.isDecision(reply)) {
-                aborts.add(scope, reason, branches, reply);
+                aborts.add(scope, reason, branches, commitRuledOut, reply);
             }
         }
         return CompletionPlan.afterAbort(abort, reply);
