@@ -4,8 +4,8 @@
 (* to both instances of a service, in any order, and returns one of the    *)
 (* responses. Instance 1 is the holder. An execution there works in the    *)
 (* branch from its savepoint on. An execution at either instance may make  *)
-(* a nested call that works in the branch. A response may pass an older    *)
-(* service, which forwards no receipts.                                    *)
+(* a nested call that works in the branch. A response may pass a proxy or  *)
+(* a service that forwards no receipts.                                    *)
 (***************************************************************************)
 EXTENDS Naturals, FiniteSets
 
@@ -105,9 +105,12 @@ ForgetSum ==
 
 Matches == IF vote = "forgotten" THEN Breaks("accepts a vote without a sum") ELSE sum = total
 
+\* Without a total, only a vote without a sum commits, because its holder may issue no receipts.
+NeedsNoTotal == vote = "forgotten" \/ Breaks("requires no receipts")
+
 Decide ==
   /\ vote # "none" /\ outcome = "none"
-  /\ outcome' = IF ~known \/ Matches \/ Breaks("compares nothing") THEN "committed" ELSE "aborted"
+  /\ outcome' = IF (IF known THEN Matches ELSE NeedsNoTotal) \/ Breaks("compares nothing") THEN "committed" ELSE "aborted"
   /\ UNCHANGED <<executions, branch, initiator, vote>>
 
 Next ==
@@ -115,6 +118,6 @@ Next ==
   \/ Vote \/ ForgetSum \/ Decide
 Spec == Init /\ [][Next]_vars
 
-OnlyAcceptedWork == (outcome = "committed" /\ known) => kept = accepted
-NoNeedlessAbort == outcome = "aborted" => (kept # accepted \/ vote = "forgotten")
+OnlyAcceptedWork == (outcome = "committed" /\ (known \/ vote # "forgotten")) => kept = accepted
+NoNeedlessAbort == outcome = "aborted" => (kept # accepted \/ vote = "forgotten" \/ ~known)
 =============================================================================

@@ -27,6 +27,7 @@ class ReceiptModelTest {
         "counts executions, OnlyAcceptedWork",
         "keeps undone receipts, OnlyAcceptedWork",
         "accepts a vote without a sum, OnlyAcceptedWork",
+        "requires no receipts, OnlyAcceptedWork",
         "takes unknown as zero, NoNeedlessAbort"
     })
     void aBrokenRuleViolatesItsProperty(String rule, String property) throws Exception {

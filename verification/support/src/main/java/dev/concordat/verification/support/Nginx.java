@@ -65,11 +65,21 @@ public final class Nginx implements AutoCloseable {
      * broken connection. For gRPC, a mirror makes it buffer the request, which it could not repeat otherwise.
      */
     public static Nginx repeating(URI first, URI second, boolean grpc, Path log) {
+        return repeating(first, second, grpc, "", log);
+    }
+
+    /** Like {@link #repeating(URI, URI, boolean, Path)}, and removes this header or trailer from the responses. */
+    public static Nginx repeatingWithout(String header, URI first, URI second, boolean grpc, Path log) {
+        return repeating(
+                first, second, grpc, (grpc ? " grpc_hide_header " : " proxy_hide_header ") + header + ";", log);
+    }
+
+    private static Nginx repeating(URI first, URI second, boolean grpc, String directives, Path log) {
         String location = grpc
                 ? "mirror /buffer; grpc_pass grpc://backend; grpc_next_upstream error invalid_header non_idempotent;"
                 : "proxy_pass http://backend; proxy_next_upstream error http_503;";
         List<Upstream> upstreams = List.of(new Upstream(first, " max_fails=0"), new Upstream(second, " backup"));
-        return start("127.0.0.1", upstreams, log, grpc ? " http2" : "", location);
+        return start("127.0.0.1", upstreams, log, grpc ? " http2" : "", location + directives);
     }
 
     private record Upstream(URI url, String options) {}

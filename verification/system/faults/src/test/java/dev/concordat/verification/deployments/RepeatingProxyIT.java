@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 @Tag("campaign")
 class RepeatingProxyIT {
 
+    private static final String RECEIPTS = "Concordat-Receipts";
     private static final Path LOG = Path.of("target/site-logs/repeating-nginx.log");
 
     @Test
@@ -58,6 +59,17 @@ class RepeatingProxyIT {
                             .as("the accepted attempt wrote, gRPC: %s", overGrpc)
                             .isEqualTo(200);
                     value += 2;
+                    awaitValue(counter, value);
+                }
+                try (Nginx nginx = overGrpc
+                        ? Nginx.repeatingWithout(RECEIPTS, grpc.getFirst(), grpc.getLast(), true, LOG)
+                        : Nginx.repeatingWithout(RECEIPTS, failing.url(), working.url(), false, LOG)) {
+                    String path = "/relayed?failing=false&grpc=" + overGrpc;
+
+                    assertThat(services.call(initiator, path, List.of(holder.url(), nginx.url()))
+                                    .get())
+                            .as("the proxy removed the receipts, gRPC: %s", overGrpc)
+                            .isEqualTo(409);
                     awaitValue(counter, value);
                 }
             }
