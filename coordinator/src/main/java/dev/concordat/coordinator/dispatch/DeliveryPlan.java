@@ -12,6 +12,7 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -43,6 +44,13 @@ final class DeliveryPlan {
     private final CircuitBreakers circuitBreakers;
     private final RandomGenerator random;
     private final BackOff backOff;
+
+    /**
+     * The back-off while a target is unreachable, which never exceeds the pause of an open circuit. The circuit may be
+     * closed although a branch has failed often: a new leader inherits the attempts, but no circuits.
+     */
+    private final BackOff probeBackOff;
+
     private final ReachabilityTracker reachability;
     private final TreeMap<BranchKey, PendingDelivery> branches = new TreeMap<>();
     private final TreeMap<CallTarget, TargetQueue> queues = new TreeMap<>();
@@ -58,6 +66,11 @@ final class DeliveryPlan {
         this.circuitBreakers = circuitBreakers;
         this.random = random;
         this.backOff = new BackOff(settings.firstBackOff(), settings.maxBackOff(), random);
+        this.probeBackOff = new BackOff(
+                settings.firstBackOff(),
+                Collections.min(
+                        List.of(settings.maxBackOff(), settings.circuit().maxWait())),
+                random);
         this.reachability = new ReachabilityTracker(circuitBreakers);
     }
 
@@ -186,8 +199,8 @@ final class DeliveryPlan {
                     && branches.get(pendingDelivery.key) == pendingDelivery) {
                 Outage outage = state.directory().outageOf(pendingDelivery.queue.callTarget.participant());
                 String cause = outage == null ? "" : ": " + outage.error();
-                reports.add(
-                        recordFailure(pendingDelivery, "not called yet, the participant is unreachable" + cause, now));
+                reports.add(recordFailure(
+                        pendingDelivery, "not called yet, the participant is unreachable" + cause, probeBackOff, now));
             }
         }
         batch.clear();
@@ -266,7 +279,8 @@ final class DeliveryPlan {
                 }
                 boolean failOver = pendingDelivery.queue.callTarget.instance() != null
                         && (failed.unreachable() || pendingDelivery.failures + 1 >= MAX_ATTEMPTS_AT_HOLDER);
-                Report report = recordFailure(pendingDelivery, failed.reason(), now);
+                Report report = recordFailure(
+                        pendingDelivery, failed.reason(), failed.unreachable() ? probeBackOff : backOff, now);
                 if (failOver) {
                     moveToAnyInstance(pendingDelivery, now);
                 }
@@ -289,8 +303,8 @@ final class DeliveryPlan {
         reschedule(pendingDelivery.queue, now);
     }
 
-    private Report recordFailure(PendingDelivery pendingDelivery, String reason, long now) {
-        long next = now + backOff.delayMillis(++pendingDelivery.failures);
+    private Report recordFailure(PendingDelivery pendingDelivery, String reason, BackOff delays, long now) {
+        long next = now + delays.delayMillis(++pendingDelivery.failures);
         pendingDelivery.failureReported = true;
         pendingDelivery.queue.scheduleAt(pendingDelivery, next);
         LogTime nextAttemptAt = new LogTime(Math.max(0, next));
@@ -308,7 +322,7 @@ final class DeliveryPlan {
         if (pendingDelivery.failureReported) {
             pendingDelivery.queue.scheduleAt(pendingDelivery, now + backOff.delayMillis(++pendingDelivery.failures));
         } else {
-            reports.add(recordFailure(pendingDelivery, "no instance of this participant is registered", now));
+            reports.add(recordFailure(pendingDelivery, "no instance of this participant is registered", backOff, now));
         }
     }
 

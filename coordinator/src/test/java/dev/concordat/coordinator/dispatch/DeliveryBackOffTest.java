@@ -104,6 +104,41 @@ class DeliveryBackOffTest {
     }
 
     @Test
+    void newLeaderRetriesAnUnreachableTargetAsOftenAsAnOpenCircuitWould() {
+        TransactionId id = core.commit(prepared("1", "bank-a"));
+        Delivery delivery = outstandingIn(core.applied()).getFirst();
+        plan.deliver(
+                new Delivery(
+                        id,
+                        delivery.branch(),
+                        delivery.participant(),
+                        null,
+                        null,
+                        delivery.decision(),
+                        20,
+                        null,
+                        false),
+                core.now);
+        plan.onCallCompleted(only(), REFUSED, core.now);
+
+        assertThat(waited()).isEqualTo(CircuitSettings.DEFAULT.maxWait().toMillis());
+    }
+
+    @Test
+    void targetThatGoesDownAfterManyRetryResultsIsRetriedAsOftenAsAnOpenCircuitWould() {
+        core.commit(prepared("1", "bank-a"));
+        load();
+        for (int i = 0; i < 20; i++) {
+            DeliveryCall deliveryCall = only();
+            plan.onCallCompleted(deliveryCall, response(deliveryCall, "retry"), core.now);
+            waited();
+        }
+        plan.onCallCompleted(only(), REFUSED, core.now);
+
+        assertThat(waited()).isEqualTo(CircuitSettings.DEFAULT.maxWait().toMillis());
+    }
+
+    @Test
     void failureReportCarriesTheTimeOfTheNextAttempt() {
         core.commit(prepared("1", "bank-a"));
         load();
