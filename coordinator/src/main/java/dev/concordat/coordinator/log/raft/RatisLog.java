@@ -112,7 +112,7 @@ public final class RatisLog implements ReplicatedLog {
                 ? new ClockComparison(division, transport, clock, reader, contacts)
                 : null;
         this.status = new LogStatusReader(division, options.clock(), membershipCheck, contacts);
-        this.ratisMembership = new RatisMembership(division, transport, options.self());
+        this.ratisMembership = new RatisMembership(division, transport, options.self(), contacts);
         DiskMonitor disk = new DiskMonitor(options.dataDir(), options.minFreeBytes(), diskProbe, vitals);
         HeapMonitor heap = new HeapMonitor(vitals.heapProbe(), vitals);
         this.watchdog = new Watchdog(

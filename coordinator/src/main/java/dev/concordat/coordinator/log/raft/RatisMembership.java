@@ -5,8 +5,6 @@ import dev.concordat.coordinator.log.LogStatus;
 import dev.concordat.coordinator.log.MembershipChange;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,6 +17,8 @@ import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import org.apache.ratis.protocol.exceptions.SetConfigurationException;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.LeaderControl;
+import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.util.function.CheckedBiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,14 +41,17 @@ final class RatisMembership implements ClusterMembership {
 
     private final RaftServer.Division division;
     private final RaftTransport transport;
+    private final PeerContacts contacts;
 
     /** This node's current address. In a single-node cluster, the log may contain an older one. */
     private final RaftOptions.Member self;
 
-    RatisMembership(RaftServer.Division division, RaftTransport transport, RaftOptions.Member self) {
+    RatisMembership(
+            RaftServer.Division division, RaftTransport transport, RaftOptions.Member self, PeerContacts contacts) {
         this.division = division;
         this.transport = transport;
         this.self = self;
+        this.contacts = contacts;
     }
 
     @Override
@@ -75,7 +78,7 @@ final class RatisMembership implements ClusterMembership {
     }
 
     /**
-     * Transfers leadership to the voter that responded most recently, if this node is the leader. Makes one attempt,
+     * Transfers leadership to the best {@link Successor}, if this node is the leader. Makes one attempt,
      * limited by the transfer timeout. Used at shutdown, so that the other nodes need no election.
      */
     void transferToAnyFollower(LogStatus status) {
@@ -83,7 +86,7 @@ final class RatisMembership implements ClusterMembership {
     }
 
     /**
-     * Transfers leadership to the first voter with enough disk space, if there is one. A leader's full disk should not
+     * Transfers leadership to the best successor with enough disk space, if there is one. A leader's full disk should not
      * stop the whole cluster.
      *
      * @return whether such a voter was found, even if the transfer has failed
@@ -112,11 +115,13 @@ final class RatisMembership implements ClusterMembership {
         if (self == null || status.role() != LogStatus.RaftRole.LEADER) {
             return;
         }
-        List<RaftPeer> followers = status.members().stream()
-                .filter(member -> member.role() == LogStatus.RaftRole.FOLLOWER && member.lastContactAt() != null)
-                .sorted(Comparator.comparing(LogStatus.Member::lastContactAt, Comparator.nullsFirst(Instant::compareTo))
-                        .reversed())
-                .map(member -> division.getRaftConf().getPeer(RaftPeerId.valueOf(member.node())))
+        long now = ClusterClock.monotonicMillis();
+        List<RaftPeer> followers = LeaderControl.appenders(division).stream()
+                .map(appender ->
+                        successor(appender.getFollower(), status.indices().last(), now))
+                .sorted(Successor.BEST_FIRST)
+                // Null for a standby.
+                .map(successor -> division.getRaftConf().getPeer(RaftPeerId.valueOf(successor.node())))
                 .filter(Objects::nonNull)
                 .toList();
         try (RaftAdminClient admin =
@@ -131,6 +136,16 @@ final class RatisMembership implements ClusterMembership {
         } catch (IOException e) {
             LOGGER.atDebug().setCause(e).log("Leadership transfer failed");
         }
+    }
+
+    private Successor successor(FollowerInfo follower, long lastIndex, long now) {
+        String node = follower.getId().toString();
+        return new Successor(
+                node,
+                follower.getLastRpcResponseTime().elapsedTimeMs()
+                        <= division.properties().maxRpcTimeoutMs(),
+                lastIndex - follower.getMatchIndex(),
+                contacts.uptime(node, now));
     }
 
     /** One membership call in progress. */

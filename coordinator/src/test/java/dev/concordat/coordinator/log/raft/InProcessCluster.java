@@ -10,6 +10,7 @@ import dev.concordat.verification.support.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,9 @@ final class InProcessCluster implements AutoCloseable {
     /** The election timeout per node; one second by default. */
     final Map<String, Duration> election = new ConcurrentHashMap<>();
 
+    /** The clock per node. By default it is the system's, with which nodes do not query each other. */
+    final Map<String, InstantSource> clocks = new ConcurrentHashMap<>();
+
     /** The member list that each node is configured with; the real addresses by default. */
     final Map<String, List<RaftOptions.Member>> views = new ConcurrentHashMap<>();
 
@@ -91,7 +95,7 @@ final class InProcessCluster implements AutoCloseable {
                 // Slower than in production, because the test machine may pause for a while.
                 new RaftOptions.Timing(
                         shortest, shortest.multipliedBy(2), Duration.ofSeconds(10), Duration.ofSeconds(15)),
-                defaults.clock(),
+                clocks.getOrDefault(node, defaults.clock()),
                 tls.get(node));
     }
 

@@ -24,6 +24,20 @@ class PeerContactsTest {
     }
 
     @Test
+    void uptimeCountsFromTheFirstResponseAfterAFailure() {
+        assertThat(contacts.uptime("n2", 1_000)).isZero();
+        contacts.recordResponse("n2", 1_000);
+        contacts.recordResponse("n2", 2_000);
+        assertThat(contacts.uptime("n2", 3_000)).hasSeconds(2);
+
+        contacts.recordFailure("n2", 3_000);
+        assertThat(contacts.uptime("n2", 4_000)).isZero();
+
+        contacts.recordResponse("n2", 4_000);
+        assertThat(contacts.uptime("n2", 5_000)).hasSeconds(1);
+    }
+
+    @Test
     void nodeThatHasNeverRespondedIsDownAfterOneFailure() {
         assertThat(contacts.silence("n2", 1_000)).isEmpty();
 
