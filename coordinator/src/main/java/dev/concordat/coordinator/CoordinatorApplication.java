@@ -87,6 +87,7 @@ public class CoordinatorApplication {
         ensureTwoCarrierThreads();
         EscapedKeyValues.install();
         SerialFilter.install();
+        DnsCache.shorten();
         ProcessHalt halt = new ProcessHalt();
         Thread.setDefaultUncaughtExceptionHandler(new FatalErrorHandler(halt));
         try {

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LocalDnsWait {
 
-    /** Longer than the JVM caches an address, which is 30 s. */
+    /** Longer than the DNS server of Kubernetes caches a record, which is 30 s. */
     static final Duration TIMEOUT = Duration.ofSeconds(40);
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);

@@ -48,10 +48,15 @@ final class ProcessCluster implements AutoCloseable {
 
     /** Routes the Raft connections through a network that can be partitioned. Call it before any other method. */
     RaftNetwork network() throws IOException {
-        members = CoordinatorNode.cluster(NAMES, directory, name -> RaftNetwork.hostOf(NAMES.indexOf(name)));
+        useHostNames();
         network =
                 new RaftNetwork(members.stream().map(CoordinatorNode::raftPort).toList(), directory);
         return network;
+    }
+
+    /** Gives the nodes the Raft hosts of {@link RaftNetwork#hostOf}. Call it before any other method. */
+    void useHostNames() {
+        members = CoordinatorNode.cluster(NAMES, directory, name -> RaftNetwork.hostOf(NAMES.indexOf(name)));
     }
 
     /** Sets environment variables for the node's later starts. */

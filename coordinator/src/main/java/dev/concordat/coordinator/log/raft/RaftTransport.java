@@ -25,6 +25,7 @@ record RaftTransport(RaftProperties properties, @Nullable Supplier<SSLContext> t
     private static final String PIPELINE_KEY = "concordat.passage";
 
     static RaftTransport of(RaftOptions options) {
+        PeerBalancer.install();
         return new RaftTransport(RaftSettings.properties(options), options.tls());
     }
 

@@ -46,6 +46,8 @@
  *       {@code ColdStartSoakTest}).
  *   <li>Connections have no keep-alive, and heartbeats hide stalled replication. The workaround is
  *       {@code ReplicationMonitor} with {@code LeaderControl} ({@code StalledReplicationTest}).
+ *   <li>A channel keeps a node's old address, and rejects calls during a growing back-off after the node has returned.
+ *       The workaround is {@code PeerBalancer} ({@code PeerBalancerTest}, {@code NewAddressIT}).
  *   <li>The members of the first start are stored, and cannot be corrected even before the first election.
  *       {@code RaftServerStarter} deletes that file ({@code ColdStartTest}).
  *   <li>The standby role is assigned only at startup. The workaround is {@code StandbyRole}
