@@ -52,9 +52,10 @@ public final class CoordinatorTransport {
         this(settings, InetAddress::getAllByName);
     }
 
-    CoordinatorTransport(CoordinatorSettings settings, NodeLookup.Resolver dns) {
+    CoordinatorTransport(CoordinatorSettings settings, NodeLookup.Resolver jvm) {
         this.settings = settings;
-        this.connections = new NodeConnections(settings, threads);
+        NodeResolver dns = new NodeResolver(jvm, System::nanoTime);
+        this.connections = new NodeConnections(settings, threads, dns);
         this.nodeList = new NodeList(settings.nodes(), dns, this::admit, System::nanoTime);
         this.clusterCheck = new ClusterCheck(
                 nodeList::get,

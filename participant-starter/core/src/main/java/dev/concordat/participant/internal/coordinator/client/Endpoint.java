@@ -37,8 +37,8 @@ record Endpoint(URI url, @Nullable InetAddress address) {
     }
 
     /** Returns the address to connect to, which may need a name lookup. */
-    InetSocketAddress resolve() throws UnknownHostException {
-        return new InetSocketAddress(address == null ? InetAddress.getByName(url.getHost()) : address, port());
+    InetSocketAddress resolve(NodeLookup.Resolver dns) throws UnknownHostException {
+        return new InetSocketAddress(address == null ? dns.resolve(url.getHost())[0] : address, port());
     }
 
     /** Returns the name or address that the certificate is checked against. */

@@ -53,7 +53,12 @@ final class NodeConnection {
     }
 
     /** Connects, and completes the TLS handshake. */
-    static NodeConnection open(Route route, @Nullable Supplier<SSLContext> tls, long connectDeadline, long deadline)
+    static NodeConnection open(
+            Route route,
+            NodeLookup.Resolver dns,
+            @Nullable Supplier<SSLContext> tls,
+            long connectDeadline,
+            long deadline)
             throws IOException {
         Proxy proxy = proxyOf(route.node());
         NodeConnection connection = new NodeConnection(
@@ -62,7 +67,7 @@ final class NodeConnection {
                         ? new Socket(proxy)
                         : SocketChannel.open().socket());
         try {
-            connection.connect(route.node(), proxy, connectDeadline);
+            connection.connect(route.node(), proxy, dns, connectDeadline);
             if (route.node().isSecure()) {
                 connection.startTls(route.node(), tls, deadline);
             }
@@ -73,22 +78,23 @@ final class NodeConnection {
         }
     }
 
-    private void connect(Endpoint node, Proxy proxy, long deadline) throws IOException {
+    private void connect(Endpoint node, Proxy proxy, NodeLookup.Resolver dns, long deadline) throws IOException {
         socket.setTcpNoDelay(true);
-        socket.connect(firstAddress(node, proxy), millisUntil(deadline));
+        socket.connect(firstAddress(node, proxy, dns), millisUntil(deadline));
         absoluteUris = proxy.type() == Proxy.Type.HTTP && !node.isSecure();
         if (proxy.type() == Proxy.Type.HTTP && node.isSecure()) {
             openTunnel(node.url().getHost() + ":" + node.port(), deadline);
         }
     }
 
-    private static InetSocketAddress firstAddress(Endpoint node, Proxy proxy) throws IOException {
+    private static InetSocketAddress firstAddress(Endpoint node, Proxy proxy, NodeLookup.Resolver dns)
+            throws IOException {
         if (proxy.type() == Proxy.Type.HTTP && proxy.address() instanceof InetSocketAddress address) {
             return new InetSocketAddress(address.getHostString(), address.getPort());
         }
         return proxy.type() == Proxy.Type.SOCKS && node.address() == null
                 ? InetSocketAddress.createUnresolved(node.serverName(), node.port())
-                : node.resolve();
+                : node.resolve(dns);
     }
 
     /** An HTTP proxy would resolve the name itself, so it cannot reach one particular address. */

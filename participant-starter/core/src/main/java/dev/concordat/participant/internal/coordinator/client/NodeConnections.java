@@ -22,6 +22,7 @@ final class NodeConnections {
 
     private final CoordinatorSettings settings;
     private final ClientThreads threads;
+    private final NodeResolver dns;
 
     /** The most recently used connection is first. */
     private final Deque<Idle> idle = new ArrayDeque<>();
@@ -30,9 +31,10 @@ final class NodeConnections {
 
     private record Idle(NodeConnection connection, long expiresAt) {}
 
-    NodeConnections(CoordinatorSettings settings, ClientThreads threads) {
+    NodeConnections(CoordinatorSettings settings, ClientThreads threads, NodeResolver dns) {
         this.settings = settings;
         this.threads = threads;
+        this.dns = dns;
     }
 
     /** Takes an idle connection that is still open; null if there is none. */
@@ -49,11 +51,17 @@ final class NodeConnections {
 
     NodeConnection open(Endpoint node, long deadline) throws IOException {
         long now = System.nanoTime();
-        return NodeConnection.open(
-                routeTo(node),
-                settings.tls(),
-                now + Math.min(deadline - now, settings.connectTimeout().toNanos()),
-                deadline);
+        try {
+            return NodeConnection.open(
+                    routeTo(node),
+                    dns,
+                    settings.tls(),
+                    now + Math.min(deadline - now, settings.connectTimeout().toNanos()),
+                    deadline);
+        } catch (IOException unreachable) {
+            dns.expire();
+            throw unreachable;
+        }
     }
 
     private NodeConnection.Route routeTo(Endpoint node) {
@@ -72,8 +80,9 @@ final class NodeConnections {
         return null;
     }
 
-    /** Closes the idle connections to this address. */
+    /** Closes the idle connections to a faulty node. The connections that replace them use current addresses. */
     void closeIdle(Endpoint node) {
+        dns.expire();
         NodeConnection.Route route = routeTo(node);
         for (NodeConnection connection = take(route); connection != null; connection = take(route)) {
             connection.close();

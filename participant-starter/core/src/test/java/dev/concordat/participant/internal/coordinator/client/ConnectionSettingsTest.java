@@ -119,7 +119,8 @@ class ConnectionSettingsTest {
         CoordinatorSettings settings = new CoordinatorSettings(
                 NodeSource.of(List.of(URI.create(url))), null, BUDGET, BUDGET, BUDGET, tls, false);
         return new HttpCall(
-                new NodeConnections(settings, new ClientThreads()),
+                new NodeConnections(
+                        settings, new ClientThreads(), new NodeResolver(InetAddress::getAllByName, System::nanoTime)),
                 new NodeRequest(Endpoint.of(URI.create(url)), "GET", URI.create(url + "/"), Map.of(), "", BUDGET));
     }
 }

@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SNIHostName;
@@ -97,6 +98,21 @@ class DnsNodesTest {
         assertThat(get(transport, BUDGET).toString()).startsWith("status 200 127.0.0.5");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void findsMovedNodesWhileTheJvmCachesTheirOldAddresses(int addresses) throws IOException {
+        Map<String, InetAddress[]> cache = new ConcurrentHashMap<>();
+        records.set(List.of("127.0.0.2", "127.0.0.3").subList(0, addresses));
+        CoordinatorTransport transport = new CoordinatorTransport(settings("http"), host -> {
+            cache.putIfAbsent(host, resolve(host));
+            return Objects.requireNonNull(cache.get(host));
+        });
+        serve("127.0.0.4", null);
+        records.set(List.of("127.0.0.4", "127.0.0.5").subList(0, addresses));
+
+        assertThat(get(transport, BUDGET)).hasToString("status 200 127.0.0.4 localhost:" + port);
+    }
+
     @Test
     void keepsTheAddressesWhileTheNameDoesNotResolve() {
         NodeLookup lookup =
@@ -121,7 +137,8 @@ class DnsNodesTest {
         serve("127.0.0.3", CA.issue("n3").sslContext(CA));
         CoordinatorSettings settings = settings("https");
         Endpoint node = new Endpoint(URI.create("https://other.test:" + port), InetAddress.getByName("127.0.0.3"));
-        NodeConnections connections = new NodeConnections(settings, new ClientThreads());
+        NodeConnections connections = new NodeConnections(
+                settings, new ClientThreads(), new NodeResolver(InetAddress::getAllByName, System::nanoTime));
 
         assertThatThrownBy(() -> connections.open(node, System.nanoTime() + BUDGET.toNanos()))
                 .isInstanceOf(SSLHandshakeException.class);

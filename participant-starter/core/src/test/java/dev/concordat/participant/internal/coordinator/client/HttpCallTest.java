@@ -236,7 +236,8 @@ class HttpCallTest {
                 new CoordinatorSettings(NodeSource.of(List.of(url)), null, LONG, LONG, LONG, () -> tls, true);
         Endpoint endpoint = Endpoint.of(url);
         return new HttpCall(
-                new NodeConnections(settings, new ClientThreads()),
+                new NodeConnections(
+                        settings, new ClientThreads(), new NodeResolver(InetAddress::getAllByName, System::nanoTime)),
                 new NodeRequest(endpoint, "POST", endpoint.uri("/"), Map.of(), body, timeout));
     }
 
