@@ -65,32 +65,6 @@ final class Experiments {
                 "leader " + outage.name() + ": calls that did not end as committed: " + failed);
     }
 
-    /** Gracefully stops and restarts each node, for the given number of rounds. */
-    List<String> rollingRestart(int rounds, Committers clients) throws InterruptedException {
-        if (rounds == 0) {
-            return List.of();
-        }
-        clients.drain();
-        List<Long> durations = new ArrayList<>();
-        List<Call> failed = new ArrayList<>();
-        for (int i = 0; i < rounds; i++) {
-            for (JavaProcess node : cluster.nodes()) {
-                node.stop();
-                node.start();
-                node.awaitReady();
-                Thread.sleep(SETTLE_TIME);
-                List<Call> calls = clients.drain();
-                commitCheck.check(calls);
-                calls.forEach(call -> durations.add(call.nanos()));
-                calls.stream().filter(call -> !call.committed()).forEach(failed::add);
-            }
-        }
-        failed.forEach(call -> System.out.println("failed: " + call));
-        return List.of(
-                "rolling restart: calls " + Distribution.of(durations),
-                "rolling restart: calls that did not end as committed: " + failed.size());
-    }
-
     /** Compares the performance of three nodes and of two, alternating between them. */
     List<String> oneNodeDown(int rounds, Committers clients) throws InterruptedException {
         if (rounds == 0) {

@@ -45,15 +45,15 @@ final class FailoverCluster implements AutoCloseable {
         nodes.forEach(JavaProcess::awaitReady);
     }
 
-    List<JavaProcess> nodes() {
-        return nodes;
-    }
-
     List<URI> urls() {
         return nodes.stream().map(JavaProcess::url).toList();
     }
 
     JavaProcess awaitLeader() throws InterruptedException {
+        return awaitLeader(cluster);
+    }
+
+    static JavaProcess awaitLeader(Cluster cluster) throws InterruptedException {
         long end = System.nanoTime() + ELECTION_LIMIT.toNanos();
         while (System.nanoTime() < end) {
             Optional<JavaProcess> leader = cluster.leader();

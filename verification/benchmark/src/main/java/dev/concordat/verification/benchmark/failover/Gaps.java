@@ -3,6 +3,7 @@ package dev.concordat.verification.benchmark.failover;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /** Computes how long clients went without a successful commit. Pure. */
 final class Gaps {
@@ -16,13 +17,14 @@ final class Gaps {
      * @return the interval in nanoseconds
      */
     static long ofCluster(List<Call> calls, long from, long to) {
+        return longest(calls.stream().filter(Call::committed).mapToLong(Call::end), from, to);
+    }
+
+    /** Returns the same for the times of the commits. */
+    static long longest(LongStream commits, long from, long to) {
         long longest = 0;
         long last = from;
-        for (long end : calls.stream()
-                .filter(Call::committed)
-                .mapToLong(Call::end)
-                .sorted()
-                .toArray()) {
+        for (long end : commits.sorted().toArray()) {
             if (end <= from) {
                 last = end;
             } else if (end <= to) {

@@ -11,7 +11,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * Measures how the loss of a node affects clients. Three coordinators run
@@ -33,6 +36,9 @@ class FailoverBenchmark {
     private static final List<String> ARGUMENTS =
             List.of("--concordat.max-lifetime=PT5M", "--concordat.outcome-retention=PT5M");
 
+    /** How much longer than the control a planned restart may pause commits. */
+    private static final Duration RESTART_GOAL = Duration.ofSeconds(2);
+
     private final Path target = Settings.TARGET.resolve("failover");
     private final List<String> report = new ArrayList<>();
 
@@ -44,6 +50,34 @@ class FailoverBenchmark {
         assertThat(clean).as("every acknowledged commit is still committed").isTrue();
     }
 
+    /** Uses the sample bank, because a restart also interrupts the services' polls and voting rounds. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void plannedRestarts() throws Exception {
+        Report table = new Report("restarts");
+        List<RestartExperiment.Step> steps = new ArrayList<>();
+        try (MovableStack stack = new MovableStack(Settings.REPOSITORY, target.resolve("restart-logs"))) {
+            stack.start();
+            try (RestartExperiment experiment = new RestartExperiment(stack)) {
+                experiment.warmUp();
+                table.add(RestartExperiment.Step.HEADER);
+                Consumer<RestartExperiment.Step> results = step -> {
+                    steps.add(step);
+                    table.add(step.toString());
+                };
+                for (int round = 0; round < times("restarts", 1); round++) {
+                    experiment.rollingRestart(false, results);
+                    experiment.rollingRestart(true, results);
+                }
+                table.add(experiment.loseLeader(new Outage.Pause()).toString());
+            }
+        }
+        assertThat(steps).allSatisfy(step -> {
+            assertThat(step.pause()).isLessThanOrEqualTo(step.controlPause().plus(RESTART_GOAL));
+            assertThat(step.failures()).isZero();
+        });
+    }
+
     private boolean onLoopback(Path repository) throws Exception {
         Map<String, List<String>> arguments = Map.of("n1", ARGUMENTS, "n2", ARGUMENTS, "n3", ARGUMENTS);
         StackPlan plan = new StackPlan(repository, target.resolve("logs"), StackPorts.free(NODES), arguments);
@@ -52,7 +86,6 @@ class FailoverBenchmark {
             try (Committers clients = clients(cluster, participant, NO_TOKEN, BETWEEN_COMMITS)) {
                 report.addAll(experiments.loseLeader(new Outage.Kill(), times("kills", 10), clients));
                 report.addAll(experiments.loseLeader(new Outage.Pause(), times("pauses", 5), clients));
-                report.addAll(experiments.rollingRestart(times("restarts", 1), clients));
             }
             try (Committers clients = clients(cluster, participant, NO_TOKEN, Duration.ZERO)) {
                 report.addAll(experiments.oneNodeDown(times("turns", 1), clients));
