@@ -179,10 +179,12 @@
         <artifactId>concordat-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <!-- Modules that start the jar depend on the POM, so that its libraries stay off their class paths. -->
       <dependency>
         <groupId>dev.concordat</groupId>
         <artifactId>concordat-coordinator</artifactId>
         <version>${project.version}</version>
+        <type>pom</type>
       </dependency>
       <dependency>
         <groupId>org.pcollections</groupId>

@@ -42,6 +42,7 @@
     <dependency>
       <groupId>dev.concordat</groupId>
       <artifactId>concordat-coordinator</artifactId>
+      <type>pom</type>
       <scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>

@@ -66,6 +66,7 @@
     <dependency>
       <groupId>dev.concordat</groupId>
       <artifactId>concordat-coordinator</artifactId>
+      <type>pom</type>
       <scope>provided</scope>
       <exclusions>
         <exclusion>

@@ -61,7 +61,6 @@
     <dependency>
       <groupId>dev.concordat</groupId>
       <artifactId>concordat-coordinator</artifactId>
-      <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

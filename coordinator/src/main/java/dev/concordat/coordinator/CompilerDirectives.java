@@ -12,7 +12,7 @@ import javax.management.ObjectName;
 
 /**
  * Keeps the C2 JIT compiler from optimizing code that is hot only at startup: class loading, class file parsing and
- * bean wiring. That would take a third of the CPU time of a start. C1 still compiles this code.
+ * bean wiring. That would take a fifth of the CPU time of a start. C1 still compiles this code.
  *
  * <p>An exclusion lasts as long as the process, so the list must not include code that commits depend on. A jar cannot
  * set {@code -XX:CompilerDirectivesFile}, so this uses the diagnostic command {@code Compiler.directives_add}.
@@ -20,7 +20,6 @@ import javax.management.ObjectName;
 final class CompilerDirectives {
 
     private static final List<String> STARTUP_METHODS = List.of(
-            "dev/concordat/coordinator/NestedJarClassLoader*.*",
             "dev/concordat/protocol/internal/settings/*.*",
             "java/lang/Class.descriptorString",
             "java/lang/Class.getMethodsRecursive",
@@ -58,7 +57,6 @@ final class CompilerDirectives {
             "org/springframework/beans/factory/*.*",
             "org/springframework/boot/autoconfigure/*.*",
             "org/springframework/boot/context/*.*",
-            "org/springframework/boot/loader/*.*",
             "org/springframework/context/annotation/*.*",
             "org/springframework/core/ResolvableType.forType",
             "org/springframework/core/annotation/*.*",

@@ -13,13 +13,13 @@ public final class Main {
     /**
      * Delegates to {@link CoordinatorApplication#main}, or prints an explanation and exits with 1 if Java is too old.
      */
-    public static void main(String[] arguments) throws Throwable {
+    public static void main(String[] arguments) {
         int javaVersion = Runtime.version().feature();
         if (javaVersion < OlderJava.REQUIRED_VERSION) {
             System.err.println(OlderJava.errorMessage(
                     javaVersion, OlderJava.jdkDirectories(Path.of(System.getProperty("user.home")))));
             System.exit(1);
         }
-        Launcher.launch(arguments);
+        CoordinatorApplication.main(arguments);
     }
 }

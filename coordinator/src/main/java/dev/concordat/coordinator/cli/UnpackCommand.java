@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = Unpack.COMMAND,
         description = {
-            "unpack this jar so that nodes start in half the time",
+            "install this jar so that nodes start in half the time",
             "Runs a short training run on a temporary node and writes an AOT cache. Nothing outside"
                     + " the directory changes."
         })

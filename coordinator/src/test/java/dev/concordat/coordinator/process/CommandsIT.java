@@ -2,16 +2,20 @@ package dev.concordat.coordinator.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.coordinator.Main;
 import dev.concordat.protocol.internal.BuildVersion;
 import dev.concordat.verification.support.ClosedPort;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -71,12 +75,36 @@ class CommandsIT {
                         .startsWith("show: No coordinator answers"));
     }
 
+    /** Virtual threads can deadlock in the loader of nested jars. */
+    @Test
+    void jarStartsWithoutNestedJars() throws IOException {
+        try (JarFile jar = new JarFile(JAR.toFile())) {
+            assertThat(jar.stream().map(JarEntry::getName)).noneMatch(name -> name.endsWith(".jar"));
+            assertThat(jar.getManifest().getMainAttributes().getValue("Main-Class"))
+                    .isEqualTo(Main.class.getName());
+            assertThat(jar.isMultiRelease()).isTrue();
+        }
+    }
+
+    @Test
+    void jarHasOurReplacementsOfRatisClasses() throws IOException {
+        Path classes = JAR.resolveSibling("classes");
+        try (JarFile jar = new JarFile(JAR.toFile());
+                Stream<Path> files = Files.walk(classes.resolve("org"))) {
+            assertThat(files.filter(Files::isRegularFile))
+                    .isNotEmpty()
+                    .allSatisfy(file -> assertThat(jar.getInputStream(
+                                    jar.getEntry(classes.relativize(file).toString())))
+                            .hasBinaryContent(Files.readAllBytes(file)));
+        }
+    }
+
     /** This lets an older JVM report which Java version is required. */
     @Test
     void olderJavaCanLoadTheJarsEntryPoint() throws IOException {
         try (JarFile jar = new JarFile(JAR.toFile())) {
             for (String name : List.of("Main", "OlderJava")) {
-                String entry = "BOOT-INF/classes/dev/concordat/coordinator/" + name + ".class";
+                String entry = "dev/concordat/coordinator/" + name + ".class";
                 try (DataInputStream file = new DataInputStream(jar.getInputStream(jar.getEntry(entry)))) {
                     file.skipNBytes(FORMAT_AT);
                     assertThat(file.readUnsignedShort()).as(name).isEqualTo(FORMAT_OF_JAVA_17);

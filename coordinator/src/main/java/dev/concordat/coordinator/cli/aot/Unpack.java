@@ -2,13 +2,13 @@ package dev.concordat.coordinator.cli.aot;
 
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Unpacks the jar into a directory and creates an AOT cache there with a training run. The cache holds the loaded and
+ * Copies the jar into a directory and creates an AOT cache there with a training run. The cache holds the loaded and
  * linked classes and the profiles of frequently called methods. Nothing outside the directory is changed.
  */
 public final class Unpack {
@@ -17,12 +17,11 @@ public final class Unpack {
     public static final String COMMAND = "unpack";
 
     static final String CACHE = "coordinator.aot";
-    private static final int EXTRACT_SECONDS = 180;
 
     private Unpack() {}
 
     /**
-     * Unpacks the jar and creates the cache. Takes up to a minute on a slow machine.
+     * Copies the jar and creates the cache. Takes up to a minute on a slow machine.
      *
      * @param to a directory that is empty, missing, or left unfinished by a killed command, because the jar of a
      *     running node must never be replaced
@@ -53,39 +52,20 @@ public final class Unpack {
 
     private static Path run(Path jar, Path target, boolean demo, PrintStream progress)
             throws IOException, InterruptedException {
-        progress.println("1 of 3: unpacking");
-        extract(jar, target);
-        try (TrainingRun training = new TrainingRun(target, target.resolve(jar.getFileName()))) {
+        progress.println("1 of 3: copying the jar");
+        // Not Files.copy(Path, Path), which would keep the permissions of a jar that only its owner can read.
+        Path copy = target.resolve(jar.getFileName());
+        try (InputStream content = Files.newInputStream(jar)) {
+            Files.copy(content, copy);
+        }
+        try (TrainingRun training = new TrainingRun(target, copy)) {
             progress.println(
                     "2 of 3: training run of " + TrainingRun.TRANSACTIONS + " transactions on a temporary node");
             training.run();
             progress.println("3 of 3: writing the AOT cache");
             training.stop();
         }
-        return StartOptions.write(target, target.resolve(jar.getFileName()), demo);
-    }
-
-    /** Extracts the jar with Spring Boot's bundled tool, which needs {@code --force} for a non-empty directory. */
-    private static void extract(Path jar, Path target) throws IOException, InterruptedException {
-        Process tool = new ProcessBuilder(
-                        java(),
-                        "-Djarmode=tools",
-                        "-jar",
-                        jar.toString(),
-                        "extract",
-                        "--destination",
-                        target.toString(),
-                        "--force")
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        try {
-            if (!tool.waitFor(EXTRACT_SECONDS, TimeUnit.SECONDS) || tool.exitValue() != 0) {
-                throw new IOException("its tool failed");
-            }
-        } finally {
-            tool.destroyForcibly();
-        }
+        return StartOptions.write(target, copy, demo);
     }
 
     /** Returns this process's {@code java}, because the AOT cache is useless to any other. */

@@ -10,10 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.jar.JarFile;
 import java.util.stream.Stream;
 
 /**
- * A Spring Boot executable jar, usually the coordinator's, that is extracted and has an ahead-of-time (AOT) cache. This
+ * An executable jar, usually the coordinator's, without nested jars and with an ahead-of-time (AOT) cache. This
  * halves the CPU time of startup, which dominates tests that start dozens of processes.
  *
  * @param jar the argument of {@code -jar}
@@ -94,7 +95,7 @@ public record UnpackedJar(Path jar, List<String> options) {
                         Directories.delete(old.toPath());
                     }
                     Path draft = Files.createDirectory(home.resolve("draft"));
-                    run(draft, List.of("-Djarmode=tools", "-jar", built.toString(), "extract", "--destination", "."));
+                    layOut(built, draft);
                     // An AOT cache identifies the jar by its path, so it is created only in the final location.
                     Files.move(draft, directory, StandardCopyOption.ATOMIC_MOVE);
                 }
@@ -102,6 +103,17 @@ public record UnpackedJar(Path jar, List<String> options) {
             });
         } catch (IOException e) {
             throw new UncheckedIOException("cannot unpack " + jar + ": " + e, e);
+        }
+    }
+
+    /** Extracts a jar with nested jars, and copies a flat one, which the next build would replace. */
+    private static void layOut(Path built, Path directory) throws IOException {
+        try (JarFile file = new JarFile(built.toFile())) {
+            if (file.getEntry("BOOT-INF/") == null) {
+                Files.copy(built, directory.resolve(built.getFileName()));
+            } else {
+                run(directory, List.of("-Djarmode=tools", "-jar", built.toString(), "extract", "--destination", "."));
+            }
         }
     }
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the plain jar's class loader with the libraries that load classes by name. Other tests unpack the jar. */
+/** Tests the flat jar with the libraries that find classes and resources by name, whose files the build merges. */
 @Tag("slow")
 class PlainJarIT {
 
