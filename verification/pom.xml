@@ -78,6 +78,7 @@
         <!-- The longest modules come first. -->
         <module>system/features</module>
         <module>system/faults</module>
+        <module>chaos</module>
         <module>libraries/services</module>
         <module>libraries/messaging</module>
         <module>libraries/rocketmq/boot-3.5</module>
@@ -87,7 +88,6 @@
         <module>libraries/infrastructure</module>
         <module>libraries/discovery</module>
         <module>system/kit</module>
-        <module>chaos</module>
       </modules>
     </profile>
     <profile>

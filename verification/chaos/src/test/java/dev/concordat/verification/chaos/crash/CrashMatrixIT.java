@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * conserved. Without that property, the test kills at a subset of the points. {@code crash.points} selects points by a regular
  * expression.
  */
-@Tag("campaign")
+@Tag("slow")
 @Tag("crash")
 class CrashMatrixIT {
 

@@ -20,9 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the fault-matrix scenarios that involve more than, or something other than, a crash at one point. They use conversations
- * unless a name or parameter says otherwise.
+ * unless a name or parameter says otherwise. The slow ones are tagged {@code campaign}.
  */
-@Tag("campaign")
+@Tag("slow")
 @Tag("crash")
 class FaultMatrixIT {
 
@@ -85,6 +85,7 @@ class FaultMatrixIT {
     }
 
     @Test
+    @Tag("campaign")
     void earlyPreparedBranchesOfADeadInitiatorRollBack() {
         participants.initiatorDiesAfterEarlyPrepare();
     }
@@ -113,6 +114,7 @@ class FaultMatrixIT {
         "P2_WORKED_AND_NOT_PREPARED, ON_RETURN",
         "P4_PREPARED_AND_NOT_VOTED, ON_RETURN"
     })
+    @Tag("campaign")
     void transactionStaysAtomicWhenTheDatabaseCrashes(CrashPoint at, PrepareMode mode) {
         assumeTrue(at.isAvailable(), "needs MariaDB");
         databases.databaseCrash(at, mode);
@@ -126,28 +128,33 @@ class FaultMatrixIT {
                 "P5_COMMIT_RECEIVED",
                 "P6_COMMITTED_AND_NOT_ACKNOWLEDGED"
             })
+    @Tag("campaign")
     void transactionStaysAtomicWhenTheDatabaseLosesPower(CrashPoint at) {
         assumeTrue(crashFixture.hasDisks(), DiskPrerequisites::text);
         databases.databasePowerLoss(at);
     }
 
     @Test
+    @Tag("campaign")
     void poolsRecoverAfterADatabaseRestart() {
         databases.databaseRestart();
     }
 
     @Test
+    @Tag("campaign")
     void withoutSlotsNewWorkIsRefusedAndPreparedWorkCommits() {
         databases.slotsExhausted();
     }
 
     @ParameterizedTest(name = "committed by hand: {0}")
     @ValueSource(booleans = {true, false})
+    @Tag("campaign")
     void manuallyFinishedBranchIsReportedAsCommittedOrHazard(boolean committed) {
         databases.completedManually(committed);
     }
 
     @Test
+    @Tag("campaign")
     void manuallyCommittedBranchIsNeverReportedAsAborted() {
         databases.committedByHandAndAborted();
     }
@@ -165,11 +172,13 @@ class FaultMatrixIT {
     }
 
     @Test
+    @Tag("campaign")
     void pausedLeaderReturnsNoStaleRead() {
         coordinators.pausedLeaderServesNoStaleReads(2);
     }
 
     @Test
+    @Tag("campaign")
     void everyNodeReturnsADecisionThatAnyNodeAcknowledged() {
         coordinators.readsAreRecent(50);
     }
@@ -182,6 +191,7 @@ class FaultMatrixIT {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("campaign")
     void latePrepareLeavesNothingPrepared(PrepareMode mode) {
         databases.prepareAfterTheAbort(mode);
     }
@@ -203,17 +213,20 @@ class FaultMatrixIT {
     }
 
     @Test
+    @Tag("campaign")
     void onlyOneOfTwoInstancesPreparesTheSameBranchEarly() {
         participants.twoInstancesDoTheSameBranch();
     }
 
     @Test
+    @Tag("campaign")
     void deadParticipantDoesNotBlockOtherTransactions() {
         participants.participantDown();
     }
 
     @Test
     @EnabledIfSystemProperty(named = "crash.ways", matches = ".+", disabledReason = "takes long")
+    @Tag("campaign")
     void floodOfAbandonedTransactionsDoesNotBlockOtherClients() {
         coordinators.begunAndNeverCommitted(100_000);
     }
@@ -224,12 +237,14 @@ class FaultMatrixIT {
     }
 
     @Test
+    @Tag("campaign")
     void preparedWorkSurvivesADatabaseDiskFailure() {
         assumeTrue(crashFixture.hasDisks(), DiskPrerequisites::text);
         disks.databaseDiskFailure();
     }
 
     @Test
+    @Tag("campaign")
     void preparedWorkFinishesAfterTheDatabaseDiskFillsUp() {
         assumeTrue(crashFixture.hasDisks(), DiskPrerequisites::text);
         disks.databaseDiskFull();
@@ -237,6 +252,7 @@ class FaultMatrixIT {
 
     @Test
     @EnabledIfSystemProperty(named = "crash.ways", matches = ".+", disabledReason = "takes long")
+    @Tag("campaign")
     void followerRecoversFromASecondCrashDuringCatchUp() {
         coordinators.followerCrashDuringCatchUp();
     }

@@ -16,20 +16,20 @@
  * mvn -Dskip.unit.tests verify -Dit.test=CrashMatrixIT -Dcrash.ways=throw,pause -Dcrash.points=REGEX
  * </pre>
  *
- * <p>Without {@code crash.ways}, that command kills at a few points only.
- * The suite {@code .ci/release crash} runs every point in every way, and the scenarios in {@code FaultMatrixIT}.
+ * <p>{@code mvn -Pslow verify} kills at four points, and runs the fast scenarios in {@code FaultMatrixIT}.
+ * The suite {@code .ci/release crash} runs every point in every way, and all scenarios.
  * It also runs {@code NegativeControlsIT}, whose negative
  * controls must all be detected: faked flushes, no tombstone, forgetting a commit early, no guard before PREPARE,
  * ignoring the fence row, and two kinds of stale read.
  *
- * <p>{@code SoleWriterCrashIT}, also part of that suite, kills and throws at the points of a transaction that
+ * <p>{@code SoleWriterCrashIT}, only in that suite, kills and throws at the points of a transaction that
  * writes only at its initiator: a one-phase commit, the commit request, and delayed orders.
  *
  * <p>{@code CommitBatchCrashIT}, also part of that suite, kills and throws while the commits of concurrent
  * conversations share a request: at the leader after a shared prepare order and after the decisions, and at a service
- * before and after it executes that order.
+ * before and after it executes that order. CI runs one of these cases.
  *
- * <p>{@code SnapshotCrashIT}, also part of that suite, kills a follower and cuts its power at each step of installing a
+ * <p>{@code SnapshotCrashIT}, only in that suite, kills a follower and cuts its power at each step of installing a
  * snapshot.
  *
  * <p>{@code HistoryIT} and the chaos runs record concurrent client histories. {@code Linearization} (the Wing and Gong

@@ -27,9 +27,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Injects faults into one {@link Shop}, and audits it after each. Every case has both kinds of {@link Caller}. {@code -Dcrash.ways=all} runs
- * all cases instead of a selection.
+ * all cases, and CI a selection.
  */
-@Tag("campaign")
+@Tag("slow")
 @Tag("crash")
 @NeedsLocalMySql
 class HeldBranchFaultsIT {

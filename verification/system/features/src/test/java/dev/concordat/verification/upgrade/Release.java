@@ -30,8 +30,14 @@ record Release(Path directory) {
 
     private static final String COORDINATOR = "coordinator/target/concordat-coordinator.jar";
     private static final List<String> STARTER = List.of(
-            "participant-starter/target/concordat-spring-boot-starter.jar",
+            "participant-starter/boot4/target/concordat-spring-boot-starter.jar",
+            "participant-starter/autoconfigure/target/concordat-participant-autoconfigure.jar",
             "participant-starter/core/target/concordat-participant-core.jar",
+            "participant-starter/features/target/concordat-participant-features.jar",
+            "participant-starter/http/target/concordat-participant-http.jar",
+            "participant-starter/jdbc/target/concordat-participant-jdbc.jar",
+            "participant-starter/libraries/target/concordat-participant-libraries.jar",
+            "participant-starter/rpc/target/concordat-participant-rpc.jar",
             "participant-starter/outbox/target/concordat-outbox.jar",
             "participant-starter/version-check/target/concordat-version-check.jar",
             "protocol/target/concordat-protocol.jar",
@@ -111,12 +117,11 @@ record Release(Path directory) {
                 home == null ? "mvn" : home + "/bin/mvn",
                 "--batch-mode",
                 "--no-transfer-progress",
-                "--projects=coordinator,participant-starter,participant-starter/outbox",
+                "--projects=coordinator,participant-starter/boot4",
                 "--also-make",
                 "-Dmaven.test.skip",
                 "-Dspotless.check.skip",
                 "-Dmaven.source.skip",
-                "-Dmain.checks=-XDunchecked",
                 "package"));
         String repository = System.getProperty("maven.repo.local");
         if (repository != null) {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Upgrades a running system from the latest release to this version, under load: first three coordinators, one at a time, and
  * then two services that call each other, whose old and new instances run together for a while.
  */
-@Tag("campaign")
+@Tag("slow")
 class ReleasedVersionsIT {
 
     private static final String UNFINISHED = """

@@ -71,8 +71,6 @@ final class UpgradeLedgers implements AutoCloseable {
     private JavaProcess start(Database service, String version, Path jar, String delayedBroker) {
         URI url = URI.create("http://127.0.0.1:" + Ports.free());
         Map<String, String> settings = Applications.settings(service.name().replace('_', '-'), service);
-        // Both versions have the settings of the release's README, as they do until a rollback is ruled out.
-        settings.put("concordat.defaults", "2027-3");
         settings.put(
                 "concordat.coordinator.urls",
                 coordinators.stream().map(URI::toString).collect(Collectors.joining(",")));
