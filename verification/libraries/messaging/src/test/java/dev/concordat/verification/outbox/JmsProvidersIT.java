@@ -32,7 +32,7 @@ import org.springframework.jms.support.QosSettings;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests the outbox against Artemis and ActiveMQ Classic. */
-@Tag("slow")
+@Tag("campaign")
 class JmsProvidersIT extends BrokerCases {
 
     @AutoClose
@@ -82,7 +82,6 @@ class JmsProvidersIT extends BrokerCases {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("campaign")
     void fullQueueHoldsUpOnlyItself(JmsProvider provider) {
         JmsTemplate jms = template(provider);
         String small = "small." + name;

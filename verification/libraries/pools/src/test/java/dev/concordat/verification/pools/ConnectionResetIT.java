@@ -29,7 +29,7 @@ import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** Tests the paths that {@link PoolMatrixIT} does not take, mostly on Tomcat's pool, which resets nothing. */
-@Tag("slow")
+@Tag("campaign")
 class ConnectionResetIT {
 
     private static PoolSetup tomcat(Server server, boolean autoCommit) {

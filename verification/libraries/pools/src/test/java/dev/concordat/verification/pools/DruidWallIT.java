@@ -25,7 +25,7 @@ import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests that Druid's wall checks the application's SQL, and not the starter's. */
-@Tag("slow")
+@Tag("campaign")
 class DruidWallIT {
 
     private static final GlobalTransactionOptions DEFAULTS = GlobalTransactionOptions.DEFAULTS;

@@ -31,7 +31,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests local transactions whose dynamic source has no working connection, or is overloaded. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("slow")
+@Tag("campaign")
 class DsConnectionFailuresIT {
 
     private final InMemoryCoordinator coordinator = new InMemoryCoordinator("concordat");

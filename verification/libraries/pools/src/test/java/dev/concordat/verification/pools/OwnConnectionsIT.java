@@ -36,7 +36,7 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 
 /** Tests that neither phase two nor snapshots take connections from the application's pool. */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("slow")
+@Tag("campaign")
 class OwnConnectionsIT {
 
     private static final String SNAPSHOTS = "concordat.participant.snapshots=true";
@@ -61,7 +61,6 @@ class OwnConnectionsIT {
         assertNotStarved(pool, proxy.wrap(pool));
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @EnumSource
     void poolOfTwoWithoutAutoCommitServesThemOnMariaDb(Pool kind) throws Exception {

@@ -34,7 +34,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Tests that a service fails to start if its branches could not work, and only then. */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("slow")
+@Tag("campaign")
 class StartupTrialIT {
 
     @ParameterizedTest

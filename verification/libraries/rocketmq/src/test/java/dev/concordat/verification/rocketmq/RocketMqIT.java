@@ -54,7 +54,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @ConcordatTest
 @DirtiesContext
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("slow")
+@Tag("campaign")
 class RocketMqIT {
 
     private final Broker broker = Broker.SHARED;

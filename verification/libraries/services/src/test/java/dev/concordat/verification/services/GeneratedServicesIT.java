@@ -24,7 +24,7 @@ import org.junit.jupiter.api.TestFactory;
  * whole suites from {@code services.seed} on. Services run one at a time, because the starter's detection of tasks without a
  * context spans the JVM.
  */
-@Tag("slow")
+@Tag("campaign")
 @Tag("randomized")
 class GeneratedServicesIT {
 

@@ -14,7 +14,7 @@
  *   <li>The only refusals are the documented ones in {@code Manual}.
  * </ul>
  *
- * <p>{@code .ci/release services} runs a fixed set that covers every possible pair of values ({@code PairwiseTest}). CI runs the three
+ * <p>{@code .ci/release services} runs a fixed set that covers every possible pair of values ({@code PairwiseTest}). Without options, the test runs the three
  * services that add the most pairs to that set, and {@code -Dservices.count=200} runs 200 random services.
  *
  * <p>A failure prints its seed and the smallest failing service and plan that three minutes of shrinking

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * observe the same in both, except for the documented {@link Differences}, and the call must be kept exactly if its caller
  * receives a success.
  */
-@Tag("slow")
+@Tag("campaign")
 @Tag("randomized")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ServletResponsesIT {
