@@ -223,6 +223,9 @@
           <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:-PrintWarnings</argLine>
           <excludedGroups>${unit.excluded}</excludedGroups>
           <skipTests>${skip.unit.tests}</skipTests>
+          <systemPropertyVariables>
+            <test.spring-boot>${spring-boot.version}</test.spring-boot>
+          </systemPropertyVariables>
           <properties>
             <configurationParameters>
               junit.jupiter.extensions.autodetection.enabled=true

@@ -52,6 +52,7 @@
     </dependency>
   </dependencies>
   <build>
+    <testSourceDirectory>../4.0/src/test/java</testSourceDirectory>
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -1,4 +1,4 @@
-package dev.concordat.verification.boot41;
+package dev.concordat.verification.boot4;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,12 +10,12 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.util.ClassUtils;
 
-/** Checks the artifacts for applications, which are compiled against Spring Boot 4.2, against 4.1. */
+/** Checks the artifacts for applications, which are compiled against Spring Boot 4.2, against an earlier line. */
 class LinkageTest {
 
     @Test
     void everyClassLinks() throws IOException {
-        assertThat(SpringBootVersion.getVersion()).startsWith("4.1.");
+        assertThat(SpringBootVersion.getVersion()).isEqualTo(System.getProperty("test.spring-boot"));
         assertThat(Linkage.problems("Jackson2*", "Dubbo*")).isEmpty();
     }
 
