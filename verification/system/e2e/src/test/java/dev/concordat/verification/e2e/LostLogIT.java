@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the sample's services with a lone coordinator whose log is younger than their transactions. */
-@Tag("campaign")
+@Tag("slow")
 class LostLogIT {
 
     @TempDir
