@@ -56,9 +56,13 @@ class PlainJarIT {
             JavaProcess node = CoordinatorLauncher.small(CoordinatorLauncher.builtJar())
                     .start(node(zooKeeper.getConnectString()), Workspace.log("plain-jar"), reaper);
             URI url = node.url();
-            TransactionId id = TransactionId.of(System.currentTimeMillis(), new byte[TransactionId.RANDOM_BYTES]);
             ConditionFactory wait =
                     await().atMost(Workspace.LIMIT).ignoreExceptions().failFast(() -> !node.isAlive());
+            // An earlier id would be older than the node's log.
+            wait.until(
+                    () -> http.get(url.resolve("/actuator/health/readiness")),
+                    response -> response.statusCode() == 200);
+            TransactionId id = TransactionId.of(System.currentTimeMillis(), new byte[TransactionId.RANDOM_BYTES]);
 
             wait.until(
                     () -> http.sendJson("POST", url.resolve("/v1/transactions/" + id + "/abort"), "{}"),
