@@ -147,6 +147,7 @@ class SerialFilterTest {
 
     static final class JmxClient {
 
+        @SuppressWarnings("BanJNDI") // The URL is that of the test's own server.
         public static void main(String[] arguments) throws Exception {
             try (JMXConnector connector = JMXConnectorFactory.connect(new JMXServiceURL(System.getProperty("url")))) {
                 MBeanServerConnection server = connector.getMBeanServerConnection();

@@ -77,7 +77,7 @@ class PeerExceptionTest {
         Throwable received = receive(new CarrierException("from n2"));
 
         assertThat(received).isNotInstanceOf(CarrierException.class).hasMessageContaining("from n2");
-        assertThat(received.getCause().getSuppressed()[0]).hasRootCauseInstanceOf(InvalidClassException.class);
+        assertThat(received).cause().satisfies(cause -> assertThat(cause.getSuppressed()[0]).hasRootCauseInstanceOf(InvalidClassException.class));
     }
 
     @Test
@@ -134,7 +134,7 @@ class PeerExceptionTest {
     }
 
     /** A class that no node has a reason to deserialize. */
-    private record Marker() implements Serializable {}
+    record Marker() implements Serializable {}
 
     static final class CarrierException extends IOException {
 
