@@ -426,6 +426,12 @@
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                   <resource>ratis-version.properties</resource>
                 </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>COPYRIGHT.txt</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>LICENSE.txt</resource>
+                </transformer>
               </transformers>
               <!-- Files that several libraries have, and that a node does not read. -->
               <filters combine.self="override">
@@ -433,7 +439,6 @@
                   <artifact>*:*</artifact>
                   <excludes>
                     <exclude>**/module-info.class</exclude>
-                    <exclude>*.txt</exclude>
                     <exclude>google/protobuf/**</exclude>
                     <exclude>META-INF/COPYRIGHT</exclude>
                     <exclude>META-INF/DEPENDENCIES</exclude>
