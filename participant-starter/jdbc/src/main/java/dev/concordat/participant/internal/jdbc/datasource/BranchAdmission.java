@@ -9,6 +9,7 @@ import dev.concordat.participant.internal.recovery.CoordinatorContact;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,11 +27,17 @@ public final class BranchAdmission {
     private final CoordinatorContact contact;
     private final SlotAllocator slots;
     private final Supplier<List<DatabaseEntry>> entries;
+    private final Predicate<DatabaseEntry> optional;
 
-    BranchAdmission(CoordinatorContact contact, SlotAllocator slots, Supplier<List<DatabaseEntry>> entries) {
+    BranchAdmission(
+            CoordinatorContact contact,
+            SlotAllocator slots,
+            Supplier<List<DatabaseEntry>> entries,
+            Predicate<DatabaseEntry> optional) {
         this.contact = contact;
         this.slots = slots;
         this.entries = entries;
+        this.optional = optional;
     }
 
     /**
@@ -60,13 +67,16 @@ public final class BranchAdmission {
 
     /**
      * Returns why no branch of a resource may begin, or null if one may. TCC and the outbox store their branches in a database
-     * that is not known yet, so the settings of every reachable one must be safe.
+     * that is not known yet, so the settings of every reachable one must be safe. An unsafe one of the
+     * {@link OptionalSources} refuses only its own branches, unless another DataSource shares its database.
      */
     @Nullable
     public String resourceRefusal() {
         for (DatabaseEntry entry : entries.get()) {
             String refusal = entry.guard().lastRefusal();
-            if (refusal != null && !entry.database().hasFailedScan()) {
+            if (refusal != null
+                    && !entry.database().hasFailedScan()
+                    && (!optional.test(entry) || entry.database().hasSeveralPools())) {
                 return "DataSource '" + entry.source() + "': " + refusal;
             }
         }

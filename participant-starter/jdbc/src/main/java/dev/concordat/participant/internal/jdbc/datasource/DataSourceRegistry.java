@@ -87,7 +87,7 @@ public final class DataSourceRegistry implements DisposableBean {
         this.optional = new OptionalSources(entries);
         this.startup = new DatabaseEntryStartup(entries, optional, start, complete);
         this.contact = new CoordinatorContact(settings.maxSilence());
-        this.admission = new BranchAdmission(contact, settings.slots(), this::entries);
+        this.admission = new BranchAdmission(contact, settings.slots(), this::entries, optional::contains);
         this.monitor = new DatabaseMonitor(databases, entries, admission);
         databases.setLoginRefresher(this::refreshLogins);
     }

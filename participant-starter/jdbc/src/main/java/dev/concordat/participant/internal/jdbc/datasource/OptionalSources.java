@@ -1,20 +1,25 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
+import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The sources of routers without which the service can run: they may be unfit, or be removed at run time. Not thread-safe. */
+/**
+ * The sources of routers without which the service can run: they may be unfit, or be removed at run time. Only
+ * {@link #contains} is thread-safe.
+ */
 final class OptionalSources {
 
     private static final Logger LOG = LoggerFactory.getLogger(OptionalSources.class);
 
     private final DatabaseEntries entries;
-    private final IdentityHashMap<DataSource, Consumer<String>> refusals = new IdentityHashMap<>();
+    private final Map<DataSource, Consumer<String>> refusals = Collections.synchronizedMap(new IdentityHashMap<>());
 
     OptionalSources(DatabaseEntries entries) {
         this.entries = entries;

@@ -135,7 +135,7 @@ public final class SettingsGuard {
         return nanos.getAsLong() - since >= time.toNanos();
     }
 
-    /** Changes with a restart or a failover. */
+    /** Changes with a failover, and with a restart of PostgreSQL. */
     private long server() {
         return database.metadata()
                 .map(metadata -> metadata.database().started())

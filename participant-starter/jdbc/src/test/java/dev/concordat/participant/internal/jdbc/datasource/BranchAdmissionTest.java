@@ -43,7 +43,7 @@ class BranchAdmissionTest {
     private final SlotAllocator slots = mock();
     private final HeldTransactions held = mock();
     private final DatabaseEntry orders = member();
-    private final BranchAdmission admission = new BranchAdmission(contact, slots, () -> List.of(orders));
+    private final BranchAdmission admission = new BranchAdmission(contact, slots, () -> List.of(orders), _ -> false);
     private final BranchScope scope = TestDefaults.scope(
             TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]),
             BranchRegistry.ofInitiator(new ParticipantName("bank"), false),
@@ -134,7 +134,8 @@ class BranchAdmissionTest {
         BranchAdmission learning = new BranchAdmission(
                 contact,
                 new SlotAllocator(new SlotAllocator.Limits(8, Duration.ZERO, Duration.ZERO, 50)),
-                () -> List.of(orders));
+                () -> List.of(orders),
+                _ -> false);
         when(contact.isOpen()).thenReturn(true);
         assertThat(learning.admits(orders)).isTrue();
 

@@ -291,6 +291,7 @@ class DataSourceRegistryTest {
         dataSources.registerRouted("tenants[a]", orders.returnValue(FSYNC, 1), events::add);
         dataSources.verify();
 
+        assertThat(dataSources.admission().resourceRefusal()).isNull();
         assertRefusesUntilFsyncIsOn();
     }
 
@@ -301,13 +302,13 @@ class DataSourceRegistryTest {
 
         register("orders", orders.returnValue(FSYNC, 1));
 
+        assertThat(dataSources.admission().resourceRefusal()).contains("fsync is off");
         assertRefusesUntilFsyncIsOn();
     }
 
     private void assertRefusesUntilFsyncIsOn() {
         assertThat(members()).hasSize(1);
         assertThat(refusal()).contains("fsync is off");
-        assertThat(dataSources.admission().resourceRefusal()).contains("fsync is off");
 
         orders.returnRows(FSYNC, "value");
         dataSources.checkDatabases();
