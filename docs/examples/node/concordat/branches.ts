@@ -3,7 +3,7 @@ import type { Branch } from "./context.js";
 import { createPool } from "./pool.js";
 import type { Settings } from "./settings.js";
 
-export type Result = "done" | "retry" | "hazard";
+export type Result = "prepared" | "refused" | "done" | "retry" | "hazard";
 type FenceKind = "work" | "tombstone";
 
 export interface PreparedBranch extends Branch {
@@ -66,6 +66,16 @@ export class Branches {
     return rows;
   }
 
+  /** Repeats the vote of a call's response, for coordinators whose log is newer than the transaction. */
+  async prepare(branch: Branch): Promise<Result> {
+    if (await this.findPrepared(branch)) {
+      return "prepared";
+    }
+    // A refusal is final, so no late call may prepare the branch.
+    await insertFenceRow(this.pool, this.settings, branch, "tombstone");
+    return (await this.fenceKind(branch)) === "work" ? "prepared" : "refused";
+  }
+
   async commit(branch: Branch): Promise<Result> {
     // Without a prepared transaction, only the fence row proves an earlier commit.
     const committed = (await this.end("commit", branch)) || (await this.fenceKind(branch)) === "work";
@@ -100,12 +110,16 @@ export class Branches {
   }
 
   /** Returns false if the branch is not prepared. */
-  private async end(command: "commit" | "rollback", { transaction, branch }: Branch): Promise<boolean> {
-    const found = (await this.listPrepared()).find((one) => one.transaction === transaction && one.branch === branch);
+  private async end(command: "commit" | "rollback", branch: Branch): Promise<boolean> {
+    const found = await this.findPrepared(branch);
     if (found) {
       await this.pool.query(`${command} prepared ${pg.escapeLiteral(found.gid)}`);
     }
     return found !== undefined;
+  }
+
+  private async findPrepared({ transaction, branch }: Branch): Promise<PreparedBranch | undefined> {
+    return (await this.listPrepared()).find((one) => one.transaction === transaction && one.branch === branch);
   }
 
   private async fenceKind({ transaction, branch }: Branch): Promise<FenceKind | null> {

@@ -50,8 +50,7 @@ export class Recovery {
   }
 
   private async execute({ action, coordinator, branches }: Order): Promise<(Branch & { result: Result })[]> {
-    // Every branch has voted in its call's response, so none needs a `prepare` order.
-    if (coordinator !== this.settings.cluster || (action !== "commit" && action !== "abort")) {
+    if (coordinator !== this.settings.cluster || (action !== "prepare" && action !== "commit" && action !== "abort")) {
       console.warn("Ignored an unsupported order:", { action, coordinator });
       return [];
     }
@@ -59,16 +58,16 @@ export class Recovery {
       branches.map(async ({ transaction, branch }) => ({
         transaction,
         branch,
-        result: await this.complete(action, { transaction, branch }),
+        result: await this.executeOn({ transaction, branch }, action),
       })),
     );
   }
 
-  private async complete(decision: "commit" | "abort", branch: Branch): Promise<Result> {
+  private async executeOn(branch: Branch, action: "prepare" | "commit" | "abort"): Promise<Result> {
     try {
-      return await this.branches[decision](branch);
+      return await this.branches[action](branch);
     } catch (error) {
-      console.warn("Could not complete a branch, and will retry:", { ...branch, decision, error: String(error) });
+      console.warn("Could not execute an order, and will retry:", { ...branch, action, error: String(error) });
       return "retry";
     }
   }
@@ -81,7 +80,7 @@ export class Recovery {
     while (waiting.length > 0) {
       for (const { transaction, branch, outcome } of await this.inquire(waiting.splice(0, MAX_INQUIRIES))) {
         if (outcome === "commit" || outcome === "abort") {
-          await this.complete(outcome, { transaction, branch });
+          await this.executeOn({ transaction, branch }, outcome);
         }
       }
     }

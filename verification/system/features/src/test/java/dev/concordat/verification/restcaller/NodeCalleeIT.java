@@ -248,6 +248,25 @@ class NodeCalleeIT {
         assertSettled(0, calls);
     }
 
+    /** Coordinators also send that order for a branch that has voted, if their log is newer than the transaction. */
+    @ParameterizedTest
+    @CsvSource({"true, 200, 1", "false, 409, 0"})
+    void votesOnAPrepareOrder(boolean called, int status, int reservations) throws Exception {
+        String transaction = idAt(Instant.now());
+        if (called) {
+            send("POST", reserve, CONTEXT, signed(transaction, Instant.now(), ";timeout=30000"));
+        }
+
+        HttpResponse<String> response = HTTP.sendJson(
+                        "POST",
+                        SERVERS.coordinator().resolve("/v1/transactions/" + transaction + "/commit"),
+                        "{\"branches\": [{\"branch\": \"1\", \"participant\": \"node-stock\"}]}");
+
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
+        assertThat(response.body()).contains(called ? "commit" : "vote-refused");
+        assertSettled(0, reservations);
+    }
+
     @Test
     void branchOfAVanishedInitiatorExpiresAndCannotBeRepeated() throws Exception {
         String transaction = idAt(Instant.now());
