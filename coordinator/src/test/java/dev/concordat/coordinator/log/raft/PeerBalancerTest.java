@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.verification.support.Ports;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.ArrayList;
@@ -124,7 +125,7 @@ class PeerBalancerTest {
     }
 
     private void serve(int port) throws IOException {
-        servers.add(NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port))
+        servers.add(NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                 .addService(new RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase() {
                     @Override
                     public void requestVote(
@@ -186,8 +187,8 @@ class PeerBalancerTest {
             Integer current = port;
             return current == null
                     ? StatusOr.fromStatus(Status.UNAVAILABLE)
-                    : StatusOr.fromValue(
-                            List.of(new EquivalentAddressGroup(new InetSocketAddress("127.0.0.1", current))));
+                    : StatusOr.fromValue(List.of(new EquivalentAddressGroup(
+                            new InetSocketAddress(InetAddress.getLoopbackAddress(), current))));
         }
 
         @Override

@@ -77,7 +77,10 @@ class PeerExceptionTest {
         Throwable received = receive(new CarrierException("from n2"));
 
         assertThat(received).isNotInstanceOf(CarrierException.class).hasMessageContaining("from n2");
-        assertThat(received).cause().satisfies(cause -> assertThat(cause.getSuppressed()[0]).hasRootCauseInstanceOf(InvalidClassException.class));
+        assertThat(received)
+                .cause()
+                .satisfies(cause ->
+                        assertThat(cause.getSuppressed()[0]).hasRootCauseInstanceOf(InvalidClassException.class));
     }
 
     @Test

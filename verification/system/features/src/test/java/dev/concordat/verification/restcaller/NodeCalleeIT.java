@@ -258,9 +258,9 @@ class NodeCalleeIT {
         }
 
         HttpResponse<String> response = HTTP.sendJson(
-                        "POST",
-                        SERVERS.coordinator().resolve("/v1/transactions/" + transaction + "/commit"),
-                        "{\"branches\": [{\"branch\": \"1\", \"participant\": \"node-stock\"}]}");
+                "POST",
+                SERVERS.coordinator().resolve("/v1/transactions/" + transaction + "/commit"),
+                "{\"branches\": [{\"branch\": \"1\", \"participant\": \"node-stock\"}]}");
 
         assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
         assertThat(response.body()).contains(called ? "commit" : "vote-refused");

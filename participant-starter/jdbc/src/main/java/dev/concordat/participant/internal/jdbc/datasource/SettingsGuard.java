@@ -152,7 +152,8 @@ public final class SettingsGuard {
             Diagnosis unknown = new Diagnosis(
                     "the durability settings could not be checked: "
                             + e.getMostSpecificCause().getMessage(),
-                    "Make sure that the database is reachable, and that the user may read its settings and replicas." + " With concordat.participant.asynchronous-replicas=allow, it need not read the replicas.");
+                    "Make sure that the database is reachable, and that the user may read its settings and replicas."
+                            + " With concordat.participant.asynchronous-replicas=allow, it need not read the replicas.");
             return new Result(server, began, new SettingsReport(List.of(unknown), List.of()), false);
         }
     }
