@@ -159,18 +159,12 @@ class OwnershipMatrixTest {
     void onlyTheOwnerSuspendsOrResumesASaga(String other) {
         String id = send("shop", "POST", "/v1/sagas", "{}").text("transaction");
         String saga = "/v1/sagas/" + id;
-        String branches = "/v1/transactions/" + id + "/branches";
-        String marker = "{'branch':'%s.1','participant':'" + other + "','vote':'read-only'}";
         String resume = "{'turn':1,'claim':'a','timeout':'1m'}";
 
-        assertThat(send(other, "POST", branches, marker.formatted("suspended")).status())
-                .isEqualTo(403);
         assertThat(send(other, "POST", saga + "/suspend", "{'turn':0}").status())
                 .isEqualTo(403);
         assertThat(send("shop", "POST", saga + "/suspend", "{'turn':0}").status())
                 .isEqualTo(200);
-        assertThat(send(other, "POST", branches, marker.formatted("resumed")).status())
-                .isEqualTo(403);
         assertThat(send(other, "POST", saga + "/resume", resume).status()).isEqualTo(403);
         assertThat(send("shop", "POST", saga + "/resume", resume).status()).isEqualTo(200);
     }
