@@ -15,7 +15,7 @@ class CompilerDirectivesTest {
             CompilerDirectives.install();
 
             assertThat(diagnosticCommand("compilerDirectivesPrint"))
-                    .contains("org/springframework/boot/loader/", "Exclude:true");
+                    .contains("org/springframework/beans/factory/", "Exclude:true");
         } finally {
             diagnosticCommand("compilerDirectivesClear");
         }
