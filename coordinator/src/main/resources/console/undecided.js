@@ -13,7 +13,15 @@ function heldAt({ holders, branches }) {
   return all.length ? list(all) : 'no known instance'
 }
 
-const command = one => html`<code>java -jar concordat-coordinator.jar ${one.status === 'lost' ? 'lost --database=…' : `abort ${one.transaction}`} --coordinator=${location.origin}</code>`
+const isLost = one => one.status === 'lost'
+
+const OPEN_ADVICE = html`<p><strong>Next:</strong> Check whether the initiator is still running, and what it waits for. Abort the
+  transaction to release its locks before it times out. An abort never undoes a commit.</p>`
+
+const LOST_ADVICE = html`<p><strong>Next:</strong> A transaction whose decision was lost never times out, and may have committed in
+  some databases. Do not roll it back by hand: the command <code>lost</code> shows how to finish it.</p>`
+
+const command = one => html`<code>java -jar concordat-coordinator.jar ${isLost(one) ? 'lost --database=…' : `abort ${one.transaction}`} --coordinator=${location.origin}</code>`
 
 const COLUMNS = [
   { title: 'Transaction', cell: one => html`<code>${one.transaction}</code>` },
@@ -21,7 +29,7 @@ const COLUMNS = [
   { title: 'Service', kind: 'name', cell: one => one.initiator ?? '–' },
   { title: 'Began', cell: one => ago(one.createdAt) },
   { title: 'Held at', kind: 'name', cell: heldAt },
-  { title: 'Steps', kind: 'steps', cell: one => html`${one.status === 'lost' ? nothing : abortButton(one)}
+  { title: 'Steps', kind: 'steps', cell: one => html`${isLost(one) ? nothing : abortButton(one)}
     <details><summary>Command</summary>${command(one)}</details>` },
 ]
 
@@ -29,8 +37,8 @@ export const undecided = ({ transactions, items }) => html`
   <section class="group">
     <header><div>
       <h2>${icon('triangle', 'warn')} ${plural(transactions, 'transaction is', 'transactions are')} open, without a decision</h2>
-      <p><strong>Next:</strong> Check whether the initiator is still running, and what it waits for. Abort the transaction to
-        release its locks before it times out. An abort never undoes a commit.</p>
+      ${items.some(isLost) ? LOST_ADVICE : nothing}
+      ${items.every(isLost) ? nothing : OPEN_ADVICE}
     </div></header>
     ${table('Undecided transactions', COLUMNS, items, one => one.transaction)}
     ${transactions > items.length ? html`<p class="muted">and ${plural(transactions - items.length, 'more transaction')}.</p>` : nothing}

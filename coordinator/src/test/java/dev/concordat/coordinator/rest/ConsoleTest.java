@@ -188,6 +188,30 @@ class ConsoleTest {
     }
 
     @Test
+    void lostTransactionGetsNoAdviceToAbortIt() {
+        try (View view = browser.open(OPERATOR, device("desk"))) {
+            stubResponse(view.page(), "**/console/live", "text/event-stream", """
+                    event: viewer
+                    data: {"name":"jo","operator":true,"history":false}
+
+                    event: stuck
+                    data: {"transactions":0,"undecided":0,"debtors":[],"moreDebtors":0,"inquired":{"transactions":1,"items":[\
+                    {"transaction":"01JA5BAAADCB4BQSC8YDAK6QDA","status":"lost","createdAt":"2026-03-01T11:00:00Z",\
+                    "holders":[],"branches":[{"branch":"1","participant":"east"}]}]}}
+
+                    event: pulse
+                    data: {"at":"2026-03-01T12:00:00Z","node":"n1","leader":"n1","down":[],"failureTolerance":0,\
+                    "second":{"at":"2026-03-01T12:00:00Z"}}
+
+                    """);
+            view.page().navigate(node.base() + "/console/in-doubt");
+
+            assertThat(view.page().locator("main")).containsText("Do not roll it back by hand");
+            assertThat(view.page().locator("main")).not().containsText("before it times out");
+        }
+    }
+
+    @Test
     void openTransactionIsShownAsTextAndCanBeAborted() throws IOException {
         String id = node.newId().value();
         String name = "<img src=x onerror=alert(1)>" + "W".repeat(72);
