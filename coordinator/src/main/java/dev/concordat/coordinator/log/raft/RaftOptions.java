@@ -178,4 +178,9 @@ public record RaftOptions(
     UUID groupUuid() {
         return UUID.nameUUIDFromBytes(("concordat/" + cluster).getBytes(StandardCharsets.UTF_8));
     }
+
+    /** Returns the free disk space below which the node does not start. */
+    long minFreeBytesAtStart() {
+        return minFreeBytes / 8;
+    }
 }

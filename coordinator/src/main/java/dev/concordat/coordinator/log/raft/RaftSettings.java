@@ -78,7 +78,7 @@ final class RaftSettings {
         RaftServerConfigKeys.setStorageDir(properties, List.of(options.raftDir().toFile()));
         // A node that starts on a full disk would halt at its first entry. The limit is far below the threshold for new
         // work, so that a node that stopped at the threshold can still finish existing transactions.
-        RaftServerConfigKeys.setStorageFreeSpaceMin(properties, SizeInBytes.valueOf(options.minFreeBytes() / 8));
+        RaftServerConfigKeys.setStorageFreeSpaceMin(properties, SizeInBytes.valueOf(options.minFreeBytesAtStart()));
         // Pinned: an entry counts only when it has been flushed (R9).
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);

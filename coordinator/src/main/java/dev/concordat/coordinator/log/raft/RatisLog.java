@@ -18,6 +18,7 @@ import dev.concordat.coordinator.log.SerialFilter;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Reply;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.SecureRandom;
@@ -165,6 +166,14 @@ public final class RatisLog implements ReplicatedLog {
         } catch (LogStartException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
+            File directory = options.raftDir().toFile();
+            if (directory.exists() && directory.getUsableSpace() < options.minFreeBytesAtStart()) {
+                throw new LogStartException(
+                        "the disk of " + options.dataDir() + " has less than " + options.minFreeBytesAtStart()
+                                + " bytes free, an eighth of concordat.disk.min-free. Free some space, or lower that"
+                                + " property, and start again. Do not delete the log.",
+                        e);
+            }
             throw new LogStartException(
                     "the log of node " + options.node() + " in " + options.raftDir() + " cannot be opened: "
                             + rootCause(e)

@@ -95,6 +95,14 @@ class DamagedDirectoryTest {
     }
 
     @Test
+    void aFullDiskIsNotReportedAsDamage() {
+        assertThatThrownBy(() -> open(cluster().options("n1").withMinFreeBytes(Long.MAX_VALUE)))
+                .isInstanceOf(LogStartException.class)
+                .hasMessageContaining("concordat.disk.min-free")
+                .hasMessageNotContaining("damaged");
+    }
+
+    @Test
     void aFlippedBitInTheLogIsRefused() throws IOException {
         Path log = find("log_");
         byte[] bytes = Files.readAllBytes(log);
