@@ -12,7 +12,7 @@ final class GeneralSentences {
             case AUTO_COMMIT_WRITE -> "SQL switched read-only mode off outside a local transaction";
             case BRANCH_REFUSED -> "the starter refused work that could not join the transaction";
             case COORDINATOR_REJECTED -> "a coordinator rejected a request";
-            case COORDINATOR_UNAVAILABLE -> "no coordinator accepted a request in time";
+            case COORDINATOR_UNAVAILABLE -> "no coordinator accepted a request";
             case DEADLINE_PASSED -> "the transaction timed out";
             case ENDED_ELSEWHERE -> "SQL or the unwrapped connection ended a local transaction";
             case FAILED_CALL -> "a call failed after a step of the saga may have taken effect";
