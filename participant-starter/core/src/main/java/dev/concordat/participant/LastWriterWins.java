@@ -1,5 +1,6 @@
 package dev.concordat.participant;
 
+
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Inherited;
@@ -8,12 +9,12 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Allows a called service to overwrite a row that another transaction has changed since Hibernate read it.
+ * Allows a transaction to overwrite or delete a row that another transaction has changed since this one read it.
  *
- * <p>By default, that fails with an optimistic-lock exception even if the entity has no {@code @Version}.
+ * <p>By default, that statement fails with SQLSTATE 40001, or with an optimistic-lock exception under Hibernate.
  *
- * <p>On an entity class, the annotation applies to all its rows. On a bean or its method, it applies to the entities
- * that are loaded or flushed on this thread while the method runs. Like {@code @Transactional}, it then works through a proxy.
+ * <p>On a JPA entity class, the annotation applies to all its rows. On a bean or its method, it applies to the rows that are read or
+ * written on this thread while the method runs. Like {@code @Transactional}, it then works through a proxy.
  */
 @Documented
 @Inherited

@@ -28,6 +28,13 @@ import reactor.core.publisher.Hooks;
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 class LibraryHooksAutoConfiguration {
 
+    @Bean
+    @ConditionalOnMissingBean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static LastWriterWinsPostProcessor concordatLastWriterWinsPostProcessor() {
+        return new LastWriterWinsPostProcessor();
+    }
+
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = {"org.hibernate.SessionFactory", "org.springframework.orm.jpa.EntityManagerFactoryInfo"})
     static class HibernateConfiguration {
@@ -37,13 +44,6 @@ class LibraryHooksAutoConfiguration {
         static SessionFactoryPostProcessor concordatSessionFactoryPostProcessor(Environment environment) {
             return new SessionFactoryPostProcessor(
                     ExcludedBeansProperties.read(environment).excludedBeans());
-        }
-
-        @Bean
-        @ConditionalOnMissingBean
-        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-        static LastWriterWinsPostProcessor concordatLastWriterWinsPostProcessor() {
-            return new LastWriterWinsPostProcessor();
         }
     }
 

@@ -35,7 +35,7 @@ import org.hibernate.annotations.TimeZoneStorageType;
 import org.hibernate.type.SqlTypes;
 import org.jspecify.annotations.Nullable;
 
-/** Entities that count hits, each with further mappings for {@link LostUpdatesContract}. */
+/** Entities that count hits, each with further mappings for {@link EntityUpdatesContract}. */
 final class Counters {
 
     private Counters() {}

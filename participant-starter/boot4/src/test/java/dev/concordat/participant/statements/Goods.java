@@ -34,7 +34,7 @@ import org.hibernate.annotations.UpdateTimestamp;
 import org.hibernate.type.SqlTypes;
 import org.jspecify.annotations.Nullable;
 
-/** Entities without a version, in the mappings that {@link LostUpdatesContract} needs. */
+/** Entities without a version, in the mappings that {@link EntityUpdatesContract} needs. */
 final class Goods {
 
     static final List<String> NAMES = Stream.of(

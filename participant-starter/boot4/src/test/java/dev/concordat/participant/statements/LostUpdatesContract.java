@@ -1,39 +1,23 @@
 package dev.concordat.participant.statements;
 
+import static dev.concordat.participant.statements.Race.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
-import com.github.benmanes.caffeine.jcache.spi.CaffeineCachingProvider;
-import dev.concordat.participant.LastWriterWins;
-import dev.concordat.participant.internal.transaction.context.TransactionRules;
-import dev.concordat.participant.statements.Counters.Counter;
-import dev.concordat.participant.statements.Goods.Bicycle;
-import dev.concordat.participant.statements.Goods.Book;
-import dev.concordat.participant.statements.Goods.Cached;
-import dev.concordat.participant.statements.Goods.Delivery;
-import dev.concordat.participant.statements.Goods.DeliveryId;
-import dev.concordat.participant.statements.Goods.Place;
-import dev.concordat.participant.statements.Goods.Shelf;
-import dev.concordat.participant.statements.Goods.Stock;
-import dev.concordat.participant.statements.Goods.Vehicle;
-import dev.concordat.participant.statements.Goods.Visit;
+import dev.concordat.participant.internal.jdbc.PooledService;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.TccCalls;
+import dev.concordat.participant.statements.StatementsService.Caller;
 import dev.concordat.participant.testapp.TestRules;
-import jakarta.persistence.EntityManager;
-import jakarta.persistence.EntityManagerFactory;
-import jakarta.persistence.LockModeType;
-import java.sql.Connection;
-import java.sql.Statement;
-import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.UUID;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.FutureTask;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import javax.sql.rowset.serial.SerialBlob;
-import org.hibernate.resource.jdbc.spi.StatementInspector;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,451 +25,318 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.ObjectOptimisticLockingFailureException;
-import org.springframework.orm.jpa.JpaTransactionManager;
-import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
-import org.springframework.orm.jpa.SharedEntityManagerCreator;
-import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.EclipseLinkJpaVendorAdapter;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Tests that a called service cannot overwrite another transaction's change of an entity without a version. */
+/**
+ * Runs the same programs in each data-access library, with the starter and without it. The second request always begins after the first
+ * call has returned, so without the starter it reads that call's result.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class LostUpdatesContract {
 
-    private static final String SALE = "update stock set available = available - 1 where id = 1";
-
     private final StatementsService service;
     private final JdbcTemplate other;
-    private final List<String> statements = new CopyOnWriteArrayList<>();
-    private final EntityManagerFactory factory;
-    private final EntityManager entities;
-    private final TransactionTemplate local;
+    private final Race race;
+    private final Map<Library, Shop> shops = new EnumMap<>(Library.class);
+    private final Map<Library, Shop> controls = new EnumMap<>(Library.class);
 
-    /** Runs work under the annotation. */
-    public static class Overwriter {
-        @LastWriterWins
-        public void run(Runnable work) {
-            work.run();
-        }
+    enum Library {
+        JDBC_TEMPLATE,
+        SPRING_DATA_JDBC,
+        MYBATIS,
+        JOOQ,
+        HIBERNATE,
+        ECLIPSELINK
+    }
+
+    /** Where the second request runs. */
+    enum Role {
+        CALLED_SERVICE,
+        EARLY_PREPARE,
+        SAGA,
+        INITIATOR,
+        TCC_TRY,
+        TCC_HANDLER,
+        PLAIN_TRANSACTION
     }
 
     LostUpdatesContract(StatementsService service) {
         this.service = service;
         this.other = service.plain("main");
-        factory = unit(Map.of(
-                "hibernate.hbm2ddl.auto", "create-only",
-                "hibernate.cache.region.factory_class", "jcache",
-                "hibernate.cache.default_cache_concurrency_strategy", "read-write",
-                "hibernate.javax.cache.missing_cache_strategy", "create",
-                "hibernate.javax.cache.cache_manager", new CaffeineCachingProvider().getCacheManager()));
-        entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
-        local = new TransactionTemplate(service.initialize(new JpaTransactionManager(factory)));
-        other.execute("create table reservation (stock int)");
-        String reserve = "update stock set reserved = reserved + 1 where id = new.stock";
+        this.race = new Race(service);
         other.execute(
-                service.postgres
-                        ? "create function reserve() returns trigger language plpgsql as 'begin " + reserve
-                                + "; return null; end';"
-                                + " create trigger reserve after insert on reservation for each row execute function reserve()"
-                        : "create trigger reserve after insert on reservation for each row " + reserve);
-        other.execute(
-                service.postgres
-                        ? "create function sell() returns int language sql as '" + SALE + " returning 1'"
-                        : "create function sell() returns int deterministic begin " + SALE + "; return 1; end");
+                "create table article (id int primary key, available int not null, version int not null default 1)");
+        for (Library library : Library.values()) {
+            shops.put(library, shop(library, service.dataSource("main"), service::initialize));
+            controls.put(library, shop(library, service.mainPool, LostUpdatesContract::initializeWithoutStarter));
+        }
     }
 
-    private EntityManagerFactory unit(Map<String, Object> settings) {
-        return unit(settings, Goods.NAMES);
-    }
-
-    private EntityManagerFactory unit(Map<String, Object> settings, List<String> types) {
-        LocalContainerEntityManagerFactoryBean jpa = new LocalContainerEntityManagerFactoryBean();
-        jpa.setDataSource(service.dataSource("main"));
-        jpa.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
-        jpa.setManagedTypes(PersistenceManagedTypes.of(types, List.of()));
-        jpa.setJpaPropertyMap(settings);
-        StatementInspector inspector = sql -> {
-            statements.add(sql);
-            return sql;
+    private Shop shop(Library library, DataSource source, UnaryOperator<Object> initializer) {
+        TransactionTemplate local =
+                new TransactionTemplate((JdbcTransactionManager) initializer.apply(new JdbcTransactionManager(source)));
+        return switch (library) {
+            case JDBC_TEMPLATE -> new SqlShops.WithJdbcTemplate(new JdbcTemplate(source), local);
+            case SPRING_DATA_JDBC -> new SpringDataShop(source, local);
+            case MYBATIS -> SqlShops.WithMyBatis.of(source, local);
+            case JOOQ -> SqlShops.WithJooq.of(source, local, service.postgres);
+            case HIBERNATE -> new JpaShop(source, new HibernateJpaVendorAdapter(), false, initializer);
+            case ECLIPSELINK -> new JpaShop(source, new EclipseLinkJpaVendorAdapter(), false, initializer);
         };
-        jpa.getJpaPropertyMap().put("hibernate.session_factory.statement_inspector", inspector);
-        return Objects.requireNonNull(service.initialize(jpa).getObject());
+    }
+
+    private static Object initializeWithoutStarter(Object bean) {
+        return new DefaultListableBeanFactory().initializeBean(bean, "control");
     }
 
     @BeforeEach
-    void createRows() throws Exception {
-        Book book = new Book();
-        book.picture = new SerialBlob(new byte[] {3});
-        local.executeWithoutResult(status -> {
-            for (int id = 1; id <= 3; id++) {
-                Stock stock = new Stock();
-                stock.id = id;
-                entities.persist(stock);
-            }
-            Shelf second = new Shelf();
-            second.place = new Place("b", new UUID(2, 2));
-            Delivery delivery = new Delivery();
-            delivery.source = second;
-            Stream.of(book, new Bicycle(), new Shelf(), second, delivery, new Visit(), new Cached())
-                    .forEach(entities::persist);
-        });
-        other.update("update product set currency = 'eur'");
-        statements.clear();
+    void restock() {
+        other.update("delete from article");
+        other.update("insert into article (id, available) values (1, 10)");
     }
 
     @AfterEach
     void clear() {
         service.clear();
-        other.update("update stock set substitute_id = null");
-        Stream.of("stock", "book_review", "book", "product", "bicycle", "delivery", "shelf", "visit", "cached")
-                .forEach(table -> other.update("delete from " + table));
-        factory.getCache().evictAll();
     }
 
     @AfterAll
-    void close() {
-        factory.close();
-    }
-
-    private void call(Runnable work) throws Exception {
-        call(TestRules.CONVERSATION, work);
-    }
-
-    private void call(TransactionRules rules, Runnable work) throws Exception {
-        call(rules, local, work);
-    }
-
-    private void call(TransactionRules rules, TransactionTemplate template, Runnable work) throws Exception {
-        StatementsService.Caller caller = service.new Caller(rules);
-        caller.call(() -> template.executeWithoutResult(status -> work.run()));
-        caller.commit();
-    }
-
-    private void assertConflicts(Runnable work) {
-        assertConflicts(TestRules.CONVERSATION, work);
-    }
-
-    private void assertConflicts(TransactionRules rules, Runnable work) {
-        assertThatThrownBy(() -> call(rules, work))
-                .isInstanceOf(ObjectOptimisticLockingFailureException.class)
-                .hasStackTraceContaining("@LastWriterWins");
-    }
-
-    private Stock stock() {
-        return entities.find(Stock.class, 1);
-    }
-
-    private void sellDuringAnotherSale() {
-        Stock stock = stock();
-        other.update(SALE);
-        stock.available--;
-    }
-
-    private int value(String query) {
-        return Objects.requireNonNull(other.queryForObject(query, Integer.class));
-    }
-
-    private int available() {
-        return value("select available from stock where id = 1");
-    }
-
-    private long queries() {
-        return statements.stream().filter(sql -> sql.startsWith("select")).count();
-    }
-
-    static Stream<TransactionRules> rules() {
-        return Stream.of(TestRules.CONVERSATION, TestRules.EARLY_PREPARE, TestRules.SAGA);
-    }
-
-    @ParameterizedTest
-    @MethodSource("rules")
-    void updateOfAChangedRowConflicts(TransactionRules rules) {
-        assertConflicts(rules, this::sellDuringAnotherSale);
-
-        assertThat(available()).isEqualTo(9);
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "product set sold = 5",
-                "product set amount = 7",
-                "product set description = null",
-                "product set label = '{\"text\": \"old\"}'",
-                "product set grams = 5000",
-                "book set pages = 5",
-                "book_review set stars = 5"
-            })
-    void updateConflictsWithAChangeThatCommitsWhileItWaits(String change) throws Exception {
-        try (Connection first = Objects.requireNonNull(other.getDataSource()).getConnection();
-                Statement statement = first.createStatement()) {
-            first.setAutoCommit(false);
-            statement.executeUpdate("update " + change);
-            FutureTask<Boolean> second = new FutureTask<>(() -> assertConflicts(this::changeBook), true);
-            new Thread(second).start();
-            await().atMost(Duration.ofSeconds(25)).until(() -> second.isDone() || isWaitingForARow());
-            first.commit();
-
-            assertThat(second.get()).isTrue();
+    void close() throws Exception {
+        for (Shop shop : Stream.concat(shops.values().stream(), controls.values().stream())
+                .toList()) {
+            if (shop instanceof AutoCloseable resource) {
+                resource.close();
+            }
         }
     }
 
-    private boolean isWaitingForARow() {
-        return value(
-                        service.postgres
-                                ? "select count(*) from pg_locks where not granted"
-                                : "select count(*) from information_schema.processlist where info like '%for update'")
-                > 0;
+    private Shop shop(Library library) {
+        return Objects.requireNonNull(shops.get(library));
     }
 
-    private void changeBook() {
-        Book book = entities.find(Book.class, 0);
-        book.sold++;
-        book.pages++;
-        book.stars = book.pages;
+    /** Runs the first call, and returns the commit of its global transaction. */
+    private Runnable firstCall(Shop shop, Consumer<Shop> program) throws Exception {
+        StatementsService.Caller caller = service.new Caller();
+        caller.call(() -> inLocalTransaction(shop, program));
+        return caller::commitAlone;
     }
 
-    @Test
-    void unchangedRowOfAnyMappingIsUpdated() throws Exception {
-        // PostgreSQL's driver changes its protocol after the fifth execution of a statement.
-        for (int i = 0; i < 8; i++) {
-            call(() -> {
-                changeBook();
-                entities.find(Book.class, 0).label.text += "er";
-                entities.find(Vehicle.class, 0).trips++;
-                entities.find(Delivery.class, new DeliveryId("t", 1)).stops++;
-                stock().substitute = entities.getReference(Stock.class, 2);
-                stock().available--;
-            });
+    private static void inLocalTransaction(Shop shop, Consumer<Shop> program) {
+        shop.local().executeWithoutResult(status -> program.accept(shop));
+    }
+
+    private void run(Role role, Shop shop, Consumer<Shop> program) throws Exception {
+        StatementsService.Work work = () -> inLocalTransaction(shop, program);
+        switch (role) {
+            case CALLED_SERVICE -> service.call(TestRules.CONVERSATION, work);
+            case EARLY_PREPARE -> service.call(TestRules.EARLY_PREPARE, work);
+            case SAGA -> service.call(TestRules.SAGA_CONVERSATION, work);
+            case INITIATOR -> service.global(work);
+            case TCC_TRY -> service.call(TestRules.CONVERSATION, () -> asTry(shop, program));
+            case TCC_HANDLER -> asHandler(work);
+            case PLAIN_TRANSACTION -> work.run();
         }
-
-        assertThat(value("select sold from product")).isEqualTo(8);
-        assertThat(value("select trips from bicycle")).isEqualTo(8);
-        assertThat(available()).isEqualTo(2);
     }
 
-    static Stream<Arguments> counters() {
-        return Stream.of(
-                Arguments.of(new Counters.Typed(), "`order`"),
-                Arguments.of(new Counters.Composed(), "composed"),
-                Arguments.of(new Counters.JoinedByTable(), "joined_by_table"),
-                Arguments.of(new Counters.SharedKey(), "shared_key"),
-                Arguments.of(new Counters.DerivedKey(), "derived_key"));
+    private static void asTry(Shop shop, Consumer<Shop> program) throws Exception {
+        PlatformTransactionManager manager = Objects.requireNonNull(shop.local().getTransactionManager());
+        TransactionStatus status =
+                TccCalls.beginTry(() -> manager.getTransaction(TransactionDefinition.withDefaults()));
+        try {
+            asHandler(() -> program.accept(shop));
+        } catch (Exception e) {
+            manager.rollback(status);
+            throw e;
+        }
+        manager.commit(status);
+    }
+
+    private static void asHandler(StatementsService.Work work) throws Exception {
+        try (BranchScope.Binding running = TccCalls.bind(PooledService.newKey("1"))) {
+            work.run();
+        }
+    }
+
+    /** Returns what is left after both programs have run in sequence without the starter, and restocks. */
+    private List<Integer> control(Library library, Consumer<Shop> first, Consumer<Shop> second) {
+        Stream.of(first, second)
+                .forEach(program -> inLocalTransaction(Objects.requireNonNull(controls.get(library)), program));
+        List<Integer> left = available();
+        restock();
+        return left;
+    }
+
+    private List<Integer> available() {
+        return other.query("select available from article", (row, number) -> row.getInt(1));
+    }
+
+    private static void writeBack(Shop shop) {
+        shop.read().sell();
+    }
+
+    static Stream<Arguments> librariesAndRoles() {
+        return Stream.of(Library.values())
+                .flatMap(library -> Stream.of(Role.values()).map(role -> Arguments.of(library, role)));
     }
 
     @ParameterizedTest
-    @MethodSource("counters")
-    void furtherMappingConflictsOnlyWithAnotherWrite(Counter counter, String table) throws Exception {
-        String name = service.postgres ? table.replace('`', '"') : table;
-        List<String> types = List.of(counter.getClass().getName(), Counters.Holder.class.getName());
-        try (EntityManagerFactory unit = unit(
-                Map.of("hibernate.hbm2ddl.auto", "update", "hibernate.cache.use_second_level_cache", false), types)) {
-            EntityManager counters = SharedEntityManagerCreator.createSharedEntityManager(unit);
-            TransactionTemplate own = new TransactionTemplate(service.initialize(new JpaTransactionManager(unit)));
-            Runnable hit =
-                    () -> counters.createQuery("from " + counter.getClass().getName(), Counter.class)
-                            .getSingleResult()
-                            .hit();
-            own.executeWithoutResult(status -> counters.persist(counter));
+    @MethodSource("librariesAndRoles")
+    void writeBackThatWaitsForTheFirstCommitIsRefusedAndItsRetryCounts(Library library, Role role) throws Exception {
+        Shop shop = shop(library);
+        List<Integer> expected = control(library, LostUpdatesContract::writeBack, LostUpdatesContract::writeBack);
 
-            call(TestRules.CONVERSATION, own, hit);
-            assertThatThrownBy(() -> call(TestRules.CONVERSATION, own, () -> {
-                        hit.run();
-                        other.update("update " + name + " set hits = hits + 1");
-                    }))
-                    .isInstanceOf(ObjectOptimisticLockingFailureException.class);
+        Optional<Throwable> failure = race.commitDuringWait(
+                firstCall(shop, LostUpdatesContract::writeBack), () -> run(role, shop, LostUpdatesContract::writeBack));
 
-            assertThat(value("select hits from " + name)).isEqualTo(2);
+        assertRefused(failure);
+        assertThat(available()).containsExactly(9);
+        if (library == Library.HIBERNATE) {
+            assertThat(failure).containsInstanceOf(ObjectOptimisticLockingFailureException.class);
         }
-    }
-
-    @Test
-    void inheritedColumnInATablePerClassConflicts() {
-        assertConflicts(() -> {
-            entities.find(Vehicle.class, 0).trips++;
-            other.update("update bicycle set trips = 1");
-        });
-    }
-
-    @Test
-    void entityWithAnIdClassConflicts() {
-        assertConflicts(() -> {
-            entities.find(Delivery.class, new DeliveryId("t", 1)).stops++;
-            other.update("update delivery set stops = 1");
-        });
-    }
-
-    @Test
-    void lockAfterAPlainReadDoesNotHideAConflict() {
-        assertConflicts(() -> {
-            sellDuringAnotherSale();
-            entities.lock(stock(), LockModeType.PESSIMISTIC_WRITE);
-        });
-    }
-
-    @Test
-    void refreshWithALockIsNoConflict() throws Exception {
-        call(() -> {
-            Stock stock = stock();
-            other.update(SALE);
-            entities.refresh(stock, LockModeType.PESSIMISTIC_WRITE);
-            stock.available--;
-        });
-
-        assertThat(available()).isEqualTo(8);
-    }
-
-    @Test
-    void changedAssociationConflicts() {
-        assertConflicts(() -> {
-            stock().substitute = entities.getReference(Stock.class, 2);
-            other.update("update stock set substitute_id = 3 where id = 1");
-        });
-    }
-
-    @Test
-    void referenceIsDeletedWithoutAQuery() {
-        try (EntityManagerFactory uncached = unit(Map.of("hibernate.cache.use_second_level_cache", false));
-                EntityManager plain = uncached.createEntityManager()) {
-            plain.getTransaction().begin();
-            plain.remove(plain.getReference(Visit.class, 0));
-            plain.getTransaction().commit();
-        }
-
-        assertThat(queries()).isZero();
-        assertThat(value("select count(*) from visit")).isZero();
-    }
-
-    @Test
-    void earlierInsertDoesNotHideAConflict() {
-        assertConflicts(() -> {
-            sellDuringAnotherSale();
-            StatementsService.add(service.jdbc, "history");
-        });
-    }
-
-    @Test
-    void dynamicUpdateConflictsOnlyInItsOwnColumns() throws Exception {
-        Runnable fill = () ->
-                entities.createQuery("from shelf", Shelf.class).getResultList().forEach(shelf -> shelf.filled++);
-        call(() -> {
-            fill.run();
-            other.update("update shelf set cleaned = 1");
-        });
-        assertConflicts(() -> {
-            fill.run();
-            other.update("update shelf set filled = 7 where aisle = 'b'");
-        });
-
-        assertThat(value("select sum(filled + cleaned) from shelf")).isEqualTo(10);
+        run(role, shop, LostUpdatesContract::writeBack);
+        assertThat(available()).isEqualTo(expected).containsExactly(8);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {SALE, "insert into reservation values (1)", "select sell()"})
-    void ownStatementOrItsTriggerIsNoConflict(String sql) throws Exception {
-        call(() -> {
-            Stock stock = stock();
-            service.jdbc.execute(sql);
-            stock.available = 5;
-        });
+    @MethodSource("librariesAndRoles")
+    void writeBackAfterTheFirstCommitIsRefused(Library library, Role role) throws Exception {
+        Runnable commit = firstCall(shop(library), LostUpdatesContract::writeBack);
 
-        assertThat(available()).isEqualTo(5);
+        Throwable failure = catchThrowable(() -> run(role, shop(library), shop -> {
+            Shop.Sale sale = shop.read();
+            Race.elsewhere(commit::run);
+            sale.sell();
+        }));
+
+        assertRefused(Optional.ofNullable(failure));
+        assertThat(available()).containsExactly(9);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void deleteOfARowThatLooksUnsoldIsRefused(Library library) throws Exception {
+        Consumer<Shop> withdraw = shop -> {
+            Shop.Sale sale = shop.read();
+            if (sale.available() == 10) {
+                sale.delete().run();
+            }
+        };
+        List<Integer> expected = control(library, LostUpdatesContract::writeBack, withdraw);
+
+        assertRefused(race.commitDuringWait(
+                firstCall(shop(library), LostUpdatesContract::writeBack),
+                () -> run(Role.CALLED_SERVICE, shop(library), withdraw)));
+
+        assertThat(available()).isEqualTo(expected).containsExactly(9);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void lockingReadWaitsAndCommits(Library library) throws Exception {
+        assertBothCommit(library, shop -> shop.readWithLock().sell());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void computedUpdateAfterAReadWaitsAndCommits(Library library) throws Exception {
+        assertBothCommit(library, shop -> {
+            shop.read();
+            shop.sellInOneStatement();
+        });
+    }
+
+    private void assertBothCommit(Library library, Consumer<Shop> program) throws Exception {
+        List<Integer> expected = control(library, program, program);
+
+        assertThat(race.commitDuringWait(
+                        firstCall(shop(library), program), () -> run(Role.CALLED_SERVICE, shop(library), program)))
+                .isEmpty();
+
+        assertThat(available()).isEqualTo(expected).containsExactly(8);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void versionReportsItsConflictItself(Library library) throws Exception {
+        Consumer<Shop> program = shop -> shop.readWithVersion().sell();
+        List<Integer> expected = control(library, program, program);
+
+        Optional<Throwable> failure = race.commitDuringWait(
+                firstCall(shop(library), program), () -> run(Role.CALLED_SERVICE, shop(library), program));
+
+        assertThat(failure).containsInstanceOf(OptimisticLockingFailureException.class);
+        assertThat(failure.filter(Race::isRefusal)).isEmpty();
+        run(Role.CALLED_SERVICE, shop(library), program);
+        assertThat(available()).isEqualTo(expected).containsExactly(8);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void annotatedMethodOverwrites(Library library) throws Exception {
+        EntityUpdatesContract.Overwriter overwriter = service.initialize(new EntityUpdatesContract.Overwriter());
+
+        assertThat(race.commitDuringWait(
+                        firstCall(shop(library), LostUpdatesContract::writeBack),
+                        () -> run(
+                                Role.CALLED_SERVICE,
+                                shop(library),
+                                shop -> overwriter.run(() -> shop.read().write().accept(3)))))
+                .isEmpty();
+
+        assertThat(available()).containsExactly(3);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"HIBERNATE", "ECLIPSELINK"})
+    void annotatedEntityOverwrites(Library library) throws Exception {
+        JpaShop jpa = (JpaShop) shop(library);
+
+        assertThat(race.commitDuringWait(
+                        firstCall(jpa, LostUpdatesContract::writeBack),
+                        () -> run(
+                                Role.CALLED_SERVICE,
+                                jpa,
+                                shop -> jpa.readAsLastWriter().write().accept(3))))
+                .isEmpty();
+
+        assertThat(available()).containsExactly(3);
     }
 
     @Test
-    void valuesThatTheDatabaseHasRoundedAreNoConflict() throws Exception {
-        call(() -> {
-            Book book = new Book();
-            book.id = 1;
-            entities.persist(book);
-            entities.flush();
-            book.sold++;
-            entities.find(Book.class, 0).created = book.created.plusSeconds(1);
-            entities.flush();
-            entities.find(Book.class, 0).sold++;
-        });
+    void valueFromTheCacheOfMyBatisCountsAsRead() throws Exception {
+        SqlShops.CachedMapper cached = service.initialize(
+                        SqlShops.WithMyBatis.session(service.dataSource("main"), SqlShops.CachedMapper.class))
+                .getMapper(SqlShops.CachedMapper.class);
+        assertThat(cached.available()).isEqualTo(10);
+        Shop shop = shop(Library.JDBC_TEMPLATE);
+        Consumer<Shop> sell =
+                any -> service.jdbc.update("update article set available = ? where id = 1", cached.available() - 1);
 
-        assertThat(value("select sum(sold) from product")).isEqualTo(2);
+        assertRefused(race.commitDuringWait(
+                firstCall(shop, LostUpdatesContract::writeBack), () -> run(Role.CALLED_SERVICE, shop, sell)));
     }
 
     @Test
-    void mergedEntityIsComparedAsTheMergeHasReadIt() throws Exception {
-        Stock detached = new Stock();
-        detached.id = 1;
-        detached.available = 5;
-        call(() -> entities.merge(detached));
-        assertThat(available()).isEqualTo(5);
+    void entityFromEclipseLinksSharedCacheCountsAsRead() throws Exception {
+        try (JpaShop cached =
+                new JpaShop(service.dataSource("main"), new EclipseLinkJpaVendorAdapter(), true, service::initialize)) {
+            cached.read();
 
-        assertConflicts(() -> {
-            entities.merge(detached).available--;
-            other.update(SALE);
-        });
-    }
-
-    @Test
-    void cachedEntityConflictsOnlyWithAnotherWrite() throws Exception {
-        call(() -> {
-            entities.find(Cached.class, 0).hits++;
-            assertThat(queries()).as("queries for the cached entity").isZero();
-        });
-        factory.getCache().evictAll();
-        assertConflicts(() -> {
-            entities.find(Cached.class, 0).hits++;
-            other.update("update cached set hits = hits + 1");
-        });
-
-        assertThat(value("select hits from cached")).isEqualTo(2);
-    }
-
-    @Test
-    void flushCostsOneQueryForAllRowsOfAType() throws Exception {
-        call(() -> {
-            List<Stock> all = entities.createQuery("from stock", Stock.class).getResultList();
-            all.forEach(stock -> stock.available--);
-            entities.flush();
-            all.forEach(stock -> stock.available--);
-        });
-
-        assertThat(queries()).isEqualTo(2);
-    }
-
-    @Test
-    void lockedRowsCostNoQuery() throws Exception {
-        call(() -> {
-            entities.find(Stock.class, 1, LockModeType.PESSIMISTIC_WRITE).available--;
-            List<?> locked = entities.createNativeQuery(
-                            "select * from stock where id > 1 order by id for update", Stock.class)
-                    .getResultList();
-            locked.forEach(stock -> ((Stock) stock).available--);
-        });
-
-        assertThat(queries()).isEqualTo(2);
-        assertThat(value("select sum(available) from stock")).isEqualTo(27);
-    }
-
-    @Test
-    void annotatedMethodOrEntityOverwrites() throws Exception {
-        Overwriter overwriter = service.initialize(new Overwriter());
-        call(() -> {
-            overwriter.run(this::sellDuringAnotherSale);
-            entities.find(Visit.class, 0).page = 1;
-            other.update("update visit set page = 2");
-        });
-
-        assertThat(available()).isEqualTo(9);
-        assertThat(value("select page from visit")).isEqualTo(1);
-    }
-
-    @Test
-    void initiatorAndLocalTransactionAreNotChecked() throws Exception {
-        local.executeWithoutResult(status -> sellDuringAnotherSale());
-        service.global(() -> local.executeWithoutResult(status -> sellDuringAnotherSale()));
-
-        assertThat(available()).isEqualTo(8);
-        assertThat(queries()).isEqualTo(2);
+            assertRefused(race.commitDuringWait(
+                    firstCall(shop(Library.JDBC_TEMPLATE), LostUpdatesContract::writeBack),
+                    () -> run(Role.PLAIN_TRANSACTION, cached, LostUpdatesContract::writeBack)));
+        }
     }
 }

@@ -27,8 +27,25 @@ class MariaDbStatementsIT {
     }
 
     @Nested
+    @Tag("mysql")
     class LostUpdatesCases extends LostUpdatesContract {
         LostUpdatesCases() {
+            super(service);
+        }
+    }
+
+    @Nested
+    @Tag("mysql")
+    class OverwritesCases extends OverwritesContract {
+        OverwritesCases() {
+            super(service);
+        }
+    }
+
+    @Nested
+    @Tag("mysql")
+    class EntityUpdatesCases extends EntityUpdatesContract {
+        EntityUpdatesCases() {
             super(service);
         }
     }

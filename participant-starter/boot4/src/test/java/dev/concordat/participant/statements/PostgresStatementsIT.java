@@ -41,6 +41,20 @@ class PostgresStatementsIT {
     }
 
     @Nested
+    class OverwritesCases extends OverwritesContract {
+        OverwritesCases() {
+            super(service);
+        }
+    }
+
+    @Nested
+    class EntityUpdatesCases extends EntityUpdatesContract {
+        EntityUpdatesCases() {
+            super(service);
+        }
+    }
+
+    @Nested
     class AfterRollbackCases extends AfterRollbackContract {
         AfterRollbackCases() {
             super(service);

@@ -39,6 +39,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.springframework.boot.WebApplicationType;
@@ -390,6 +391,13 @@ final class StatementsService implements AutoCloseable {
         return failures;
     }
 
+    /** Runs the only call of another service's transaction, and commits it. */
+    void call(TransactionRules rules, Work work) throws Exception {
+        Caller caller = new Caller(rules);
+        caller.call(work);
+        caller.commitAlone();
+    }
+
     /** Another service's conversation, which calls this one. */
     final class Caller {
 
@@ -435,9 +443,20 @@ final class StatementsService implements AutoCloseable {
 
         /** Requests the votes, and commits the branches that recovery then finds. Returns their number. */
         int commit() {
+            return commit(branch -> true);
+        }
+
+        /** Like {@link #commit()}, while other transactions stay open. */
+        void commitAlone() {
+            commit(branch -> branch.transaction().equals(transaction));
+        }
+
+        private int commit(Predicate<BranchKey> selected) {
             var resource = bean(Databases.class).resource();
-            inDoubt().forEach(branch -> assertThat(resource.vote(branch).vote()).isEqualTo(Vote.PREPARED));
-            List<BranchKey> prepared = inDoubt();
+            inDoubt().stream()
+                    .filter(selected)
+                    .forEach(branch -> assertThat(resource.vote(branch).vote()).isEqualTo(Vote.PREPARED));
+            List<BranchKey> prepared = inDoubt().stream().filter(selected).toList();
             prepared.forEach(
                     branch -> assertThat(resource.commit(branch).result()).isEqualTo(CommitResult.DONE));
             return prepared.size();

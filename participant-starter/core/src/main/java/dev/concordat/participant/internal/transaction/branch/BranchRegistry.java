@@ -30,6 +30,7 @@ public final class BranchRegistry {
     public static final List<String> ANY_BRANCH = List.of(HeldBranches.ANY);
 
     private final @Nullable BranchId ownBranch;
+    private final long turn;
     private final BranchIdGenerator ids;
     private final ParticipantName self;
     private final Map<BranchId, RegisteredBranch> branches = new LinkedHashMap<>();
@@ -49,6 +50,7 @@ public final class BranchRegistry {
     private BranchRegistry(
             @Nullable BranchId ownBranch, @Nullable BranchId prefix, ParticipantName self, boolean toleratesLostCalls) {
         this.ownBranch = ownBranch;
+        this.turn = prefix == null ? 0 : StepIds.turnOf(prefix);
         this.ids = new BranchIdGenerator(prefix);
         this.self = self;
         this.rolledBackWork = new RolledBackWork(self, branches);
@@ -83,6 +85,11 @@ public final class BranchRegistry {
     /** Returns the branches of this context's outgoing calls. */
     public CallBranches calls() {
         return calls;
+    }
+
+    /** See {@link StepIds#turnOf}. It is zero outside sagas. */
+    public long turn() {
+        return turn;
     }
 
     /** Returns the branch that this context runs in; empty for an initiator. */

@@ -42,7 +42,6 @@ public final class BranchScope {
     private final BranchClusterCheck clusterCheck;
     private final HeldEnlistments enlistments = new HeldEnlistments();
     private final LoadedEntities loadedEntities = new LoadedEntities();
-    private final SentStatements statements = new SentStatements();
     private final AtomicReference<@Nullable String> failureHint = new AtomicReference<>();
     private final FailureNotes failures = new FailureNotes();
     private final OpenTasks tasks;
@@ -297,10 +296,6 @@ public final class BranchScope {
 
     public LoadedEntities loadedEntities() {
         return loadedEntities;
-    }
-
-    public SentStatements statements() {
-        return statements;
     }
 
     /** Returns where the transaction holds connections. */

@@ -4,9 +4,13 @@ import dev.concordat.participant.internal.detection.IndependentPackages;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
@@ -76,6 +80,7 @@ public final class LocalTransactions implements TransactionExecutionListener {
         private boolean written;
         private Runnable afterCommittedWrite = () -> {};
         private final List<LastWrite> lastWrites = new ArrayList<>(0);
+        private final Map<Class<?>, Object> attachments = new HashMap<>(4);
 
         private LocalTransaction(
                 LocalTransactions manager, TransactionExecution execution, @Nullable BranchScope scope) {
@@ -175,6 +180,11 @@ public final class LocalTransactions implements TransactionExecutionListener {
             return beganIn(global) && !independent && manager.participates.getAsBoolean();
         }
 
+        /** Returns the state that a higher layer keeps for this transaction, which it creates on first use. */
+        public <T> T attachment(Class<T> type, Supplier<T> factory) {
+            return type.cast(attachments.computeIfAbsent(type, any -> factory.get()));
+        }
+
         /** Adds a write to the end of this transaction. */
         public void addLastWrite(LastWrite write) {
             lastWrites.add(write);
@@ -259,6 +269,15 @@ public final class LocalTransactions implements TransactionExecutionListener {
             transactions.removeLast();
         }
         return Optional.ofNullable(transactions.peekLast());
+    }
+
+    /** Visits the current thread's active and suspended local transactions that began outside global ones. */
+    public static void forEachPlain(Consumer<LocalTransaction> action) {
+        for (LocalTransaction local : stack()) {
+            if (local.scope == null) {
+                action.accept(local);
+            }
+        }
     }
 
     /** Returns the current thread's active local transaction, if it is part of the thread's global transaction. */

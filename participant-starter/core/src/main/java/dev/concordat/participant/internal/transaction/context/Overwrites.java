@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.transaction.context;
 
-/** Decides whether this thread's entities are protected against lost updates. */
+/** Decides whether this thread's statements are protected against lost updates. */
 public final class Overwrites {
 
     private static final ScopedLocal<Boolean> ALLOWED = new ScopedLocal<>();
@@ -12,8 +12,7 @@ public final class Overwrites {
         return ALLOWED.bind(true);
     }
 
-    /** Only a called service's writes become visible later than its own code suggests. */
-    public static boolean areRejectedIn(BranchScope scope) {
-        return RequiresNew.isIncomingCall(scope) && !scope.isReadOnly() && ALLOWED.get() == null;
+    public static boolean areAllowed() {
+        return ALLOWED.get() != null;
     }
 }

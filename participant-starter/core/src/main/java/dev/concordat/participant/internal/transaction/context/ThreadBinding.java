@@ -74,7 +74,7 @@ public final class ThreadBinding implements BranchScope.Binding {
     }
 
     /** Visits the thread's scope and those that it has suspended. */
-    static void forEachScope(Consumer<BranchScope> action) {
+    public static void forEachScope(Consumer<BranchScope> action) {
         for (ThreadBinding binding = CURRENT.get(); binding != null; binding = binding.previous) {
             if (binding.scope != null) {
                 action.accept(binding.scope);

@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.NetworkTimeouts;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.dialect.Wait;
+import dev.concordat.participant.internal.jdbc.lostupdate.TransactionTrace;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.OnePhaseCommit;
@@ -33,6 +34,7 @@ public final class BranchTransaction {
     private final OpenBranch openBranch;
     private final BranchRegistry registry;
     private final BranchSnapshot snapshot = new BranchSnapshot();
+    private final TransactionTrace trace = new TransactionTrace();
     private @Nullable OnePhaseCommitter onePhase;
     private Runnable beforePrepare = () -> {};
 
@@ -88,6 +90,10 @@ public final class BranchTransaction {
         return snapshot;
     }
 
+    public TransactionTrace trace() {
+        return trace;
+    }
+
     PreparedBranches branches() {
         return location.branches();
     }
@@ -104,6 +110,7 @@ public final class BranchTransaction {
     }
 
     private void stopMonitoring() {
+        trace.onEnd();
         openBranch.onEnd();
         if (openBranch.hasReportedWait()) {
             registry.requireTwoPhaseCommit();

@@ -10,6 +10,7 @@ import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.SessionVariables;
+import dev.concordat.participant.internal.jdbc.lostupdate.LostUpdateGuard;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.DeferredCallbacks;
 import java.sql.Connection;
@@ -35,6 +36,7 @@ public final class BranchEnlistment {
     private final UndecidedWork undecidedWork;
     private final Dialects dialects = new Dialects();
     private final ReadConflicts readConflicts = new ReadConflicts(dialects);
+    private LostUpdateGuard lostUpdates = new LostUpdateGuard();
     private @Nullable DataSourceDecorator decorator;
     private boolean beginsHeld = true;
     private Set<String> declaredSettings = Set.of();
@@ -61,6 +63,7 @@ public final class BranchEnlistment {
         BranchEnlistment copy =
                 new BranchEnlistment(settings, databases, callbacks, outsideWrites, independentPackages);
         copy.beginsHeld = false;
+        copy.lostUpdates = lostUpdates;
         copy.decorator = decorator;
         copy.declaredSettings = declaredSettings;
         copy.hasNoUndeclaredSettings = hasNoUndeclaredSettings;
@@ -136,6 +139,10 @@ public final class BranchEnlistment {
 
     Dialects dialects() {
         return dialects;
+    }
+
+    LostUpdateGuard lostUpdates() {
+        return lostUpdates;
     }
 
     ReadConflicts readConflicts() {

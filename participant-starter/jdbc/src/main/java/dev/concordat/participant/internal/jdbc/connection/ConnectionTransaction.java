@@ -10,6 +10,7 @@ import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection.Work;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
+import dev.concordat.participant.internal.jdbc.lostupdate.ConnectionGuard;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.LocalWorkResolver;
@@ -26,6 +27,8 @@ final class ConnectionTransaction {
     private final TargetConnection target;
     private final UnenlistedWork unenlisted;
     private final BranchOpener opener;
+    private final ConnectionGuard lostUpdates;
+
     private ConnectionState state = ConnectionState.Unenlisted.INITIAL;
     private boolean commitFailed;
 
@@ -38,6 +41,12 @@ final class ConnectionTransaction {
         this.target = target;
         this.unenlisted = unenlisted;
         this.opener = new BranchOpener(enlistment, target);
+        this.lostUpdates = new ConnectionGuard(
+                enlistment.lostUpdates(), enlistment.dialects(), new GuardedSession(guard, this::state));
+    }
+
+    ConnectionGuard lostUpdates() {
+        return lostUpdates;
     }
 
     ConnectionState state() {
@@ -162,12 +171,16 @@ final class ConnectionTransaction {
             throw e;
         }
         target.borrowed().setAutoCommit(on);
+        if (on) {
+            lostUpdates.onTransactionEnd();
+        }
         if (branch() == null) {
             state = new ConnectionState.Unenlisted(!on, state.unenlisted().queriedIn());
         }
     }
 
     void commit() throws SQLException {
+        lostUpdates.onTransactionEnd();
         closeLeftBranch();
         LocalBranch current = branch();
         if (current == null) {
@@ -193,6 +206,7 @@ final class ConnectionTransaction {
     }
 
     void rollback() throws SQLException {
+        lostUpdates.onTransactionEnd();
         closeLeftBranch();
         LocalBranch current = branch();
         if (current != null) {
@@ -258,6 +272,7 @@ final class ConnectionTransaction {
     }
 
     private void onConnectionLost() throws SQLException {
+        lostUpdates.onTransactionEnd();
         LocalBranch current = branch();
         end(current == null ? () -> {} : current::onConnectionLost);
     }

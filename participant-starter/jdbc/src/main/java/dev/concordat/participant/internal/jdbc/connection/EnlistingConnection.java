@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.jdbc.conversation.HeldAdmission.Place;
 import dev.concordat.participant.internal.jdbc.conversation.HeldWork;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
+import dev.concordat.participant.internal.jdbc.lostupdate.ConnectionGuard;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import java.lang.reflect.Proxy;
 import java.sql.Array;
@@ -105,6 +106,18 @@ public final class EnlistingConnection extends InterceptingConnection implements
         connection.unwrap(EnlistingConnection.class).limitedBorrow.extend(timeout);
     }
 
+    /** See {@link ConnectionGuard#onCacheHit}. */
+    public void onCacheHit() throws SQLException {
+        if (transaction.branch() instanceof HeldWork work) {
+            work.runExclusively(() -> transaction.lostUpdates().onCacheHit(delegate()));
+        } else {
+            target.<Boolean, SQLException>inspect(current -> {
+                transaction.lostUpdates().onCacheHit(current);
+                return true;
+            });
+        }
+    }
+
     /** Keeps the place until the local transaction ends. A held transaction that begins meanwhile has its own use of it. */
     void keepUntilTransactionEnds(Place place) {
         reserved = place;
@@ -123,6 +136,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
         laterConnections = later;
         if (!earlier.isEmpty()) {
             target.variables().inherit(earlier);
+            transaction.lostUpdates().onSettingChanged(earlier);
         }
     }
 
@@ -220,6 +234,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
         }
         target.beforeSchemaChange();
         super.setSchema(schema);
+        transaction.lostUpdates().onSettingChanged("schema " + schema);
         target.route().recordSchema(schema);
         target.variables().onSchemaSetter();
     }
@@ -232,6 +247,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
             target.beforeSchemaChange();
             super.setCatalog(catalog);
         }
+        transaction.lostUpdates().onSettingChanged("catalog " + catalog);
         target.route().recordCatalog(catalog);
         target.variables().onSchemaSetter();
     }
@@ -258,6 +274,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
             if (transaction.branch() instanceof HeldWork work) {
                 work.onRollback();
             }
+            transaction.lostUpdates().onRollbackToSavepoint();
             super.rollback(savepoint);
         });
     }

@@ -1,6 +1,8 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.lostupdate.ExecutionOutcome;
+import dev.concordat.participant.internal.jdbc.lostupdate.StatementGuard;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -26,6 +28,7 @@ final class InterceptingStatement implements InvocationHandler {
     private final StatementInterceptor interceptor;
     private final @Nullable String sql;
     private final @Nullable StatementRecipe recipe;
+    private final StatementGuard lostUpdates;
 
     /** Null unless a parameter may name a variable that the statement sets. */
     private final @Nullable Map<Integer, @Nullable Object> parameters;
@@ -51,6 +54,7 @@ final class InterceptingStatement implements InvocationHandler {
         this.createdOn = connection.delegate();
         this.sql = sql;
         this.recipe = recipe;
+        this.lostUpdates = interceptor.guardAgainstLostUpdates(sql);
         this.parameters = sql != null && interceptor.rules().maySetVariableByFunction(sql) ? new HashMap<>() : null;
     }
 
@@ -102,12 +106,16 @@ final class InterceptingStatement implements InvocationHandler {
                 interceptor.onClose(delegate);
                 yield forward(method, arguments);
             }
+            case "cancel" -> {
+                lostUpdates.cancel();
+                yield forward(method, arguments);
+            }
             case "getConnection" -> connection;
             case "unwrap" -> implementsRequestedType(proxy, arguments) ? proxy : forward(method, arguments);
             case "isWrapperFor" -> implementsRequestedType(proxy, arguments) ? true : forward(method, arguments);
             case "equals" -> arguments != null && proxy == arguments[0];
             case "hashCode" -> System.identityHashCode(proxy);
-            case "getResultSet" -> wrapIfUpdatable(inspected != null ? inspected : forward(method, arguments));
+            case "getResultSet" -> wrapResult(inspected != null ? inspected : forward(method, arguments));
             case "getGeneratedKeys" -> wrapIfUpdatable(forward(method, arguments));
             default -> forward(method, arguments);
         };
@@ -130,13 +138,20 @@ final class InterceptingStatement implements InvocationHandler {
             moveToCurrentConnection();
             interceptor.requireCurrentConnection(createdOn);
             DriverView.State previousState = interceptor.beforeStatement(delegate);
-            if (method.getName().endsWith("Batch")) {
-                interceptor.markBatch();
-            }
             Object result;
+            boolean written;
             try (var guard = interceptor.beginStatementGuard()) {
+                lostUpdates.beforeExecution(delegate, method, arguments);
+                if (method.getName().endsWith("Batch")) {
+                    interceptor.markBatch();
+                }
                 result = guard != null ? fetchAll(method, arguments) : forward(method, arguments);
+                written = hasWritten(result);
+                boolean hasResult = result instanceof ResultSet || Boolean.TRUE.equals(result);
+                lostUpdates.afterExecution(
+                        written || hasResult ? ExecutionOutcome.SUCCEEDED : ExecutionOutcome.NO_ROWS);
             } catch (SQLException e) {
+                lostUpdates.afterExecution(ExecutionOutcome.FAILED);
                 if (!writes && isMovable() && interceptor.mayRepeatAsWrite(e)) {
                     return execute(method, arguments, true);
                 }
@@ -145,7 +160,7 @@ final class InterceptingStatement implements InvocationHandler {
                 interceptor.afterStatement();
                 throw e;
             }
-            interceptor.onSuccess(previousState, hasWritten(result));
+            interceptor.onSuccess(previousState, written);
             if (!writes
                     && isMovable()
                     && interceptor.isGuarded()
@@ -156,7 +171,7 @@ final class InterceptingStatement implements InvocationHandler {
             if (recipe != null) {
                 interceptor.onOpen(delegate);
             }
-            return wrapIfUpdatable(result);
+            return wrapResult(result);
         } catch (SQLException e) {
             throw JdbcCalls.recordIfDisconnected(e);
         }
@@ -229,6 +244,10 @@ final class InterceptingStatement implements InvocationHandler {
         return batchCount > 0 || batchCount == Statement.SUCCESS_NO_INFO;
     }
 
+    private @Nullable Object wrapResult(@Nullable Object result) throws SQLException {
+        return wrapIfUpdatable(result instanceof ResultSet rows ? lostUpdates.observe(rows) : result);
+    }
+
     /** Wraps a result set only if it is updatable, since no other can write. */
     private @Nullable Object wrapIfUpdatable(@Nullable Object result) throws SQLException {
         if (!(result instanceof ResultSet rows) || delegate.getResultSetConcurrency() != ResultSet.CONCUR_UPDATABLE) {
@@ -244,6 +263,7 @@ final class InterceptingStatement implements InvocationHandler {
                     interceptor.beforeRowUpdate(createdOn);
                     DriverView.State previousState = interceptor.beforeStatement(delegate);
                     try {
+                        lostUpdates.onRowUpdate();
                         return JdbcCalls.call(rows, method, arguments);
                     } catch (SQLException e) {
                         throw interceptor.onFailure(e, previousState);
@@ -255,6 +275,7 @@ final class InterceptingStatement implements InvocationHandler {
 
     private @Nullable Object forward(Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
         Object result = JdbcCalls.call(delegate, method, arguments);
+        lostUpdates.record(method, arguments);
         if (recipe != null) {
             recipe.record(method, arguments);
         }

@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.jdbc.dialect.FailureSummary;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.SqlRules;
+import dev.concordat.participant.internal.jdbc.lostupdate.StatementGuard;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ErrorHandling;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
@@ -60,6 +61,11 @@ final class StatementInterceptor {
 
     SqlRules rules() throws SQLException {
         return guard.rules();
+    }
+
+    /** {@code sql} is the text of a prepared statement, and otherwise null. */
+    StatementGuard guardAgainstLostUpdates(@Nullable String sql) {
+        return transaction.lostUpdates().newStatement(sql);
     }
 
     boolean isGuarded() {
@@ -163,9 +169,6 @@ final class StatementInterceptor {
         }
         current.afterStatement();
         transaction.requireSameSession(current);
-        boolean onlyInserts =
-                written && lastSql != null && guard.rules().traits(lastSql).onlyInserts();
-        current.scope().statements().record(lastSql, written, onlyInserts);
         if (written) {
             current.openBranch().markWritten();
             LocalTransactions.innermost().ifPresent(LocalTransactions.LocalTransaction::markWritten);

@@ -130,6 +130,7 @@ final class HeldSavepoints {
 
     /** The savepoint is kept: a failed call rolls back to where its first unit of work began. */
     void rollBackTo(String savepoint) throws SQLException {
+        transaction.trace().onRollback();
         heldConnection.execute("rollback to savepoint " + savepoint);
         Objects.requireNonNull(variableMarks.get(savepoint)).run();
         // The rollback may bring back a schema that other work had chosen.

@@ -1,17 +1,51 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.internal.jdbc.dialect.RowLockSql;
+import dev.concordat.participant.internal.jdbc.dialect.RowVersions;
+import dev.concordat.participant.internal.jdbc.dialect.SqlSyntax;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.PreparedStatementSetter;
+import org.springframework.jdbc.core.ResultSetExtractor;
 
 final class MySqlRowLockSql implements RowLockSql {
 
+    private static final SqlSyntax SYNTAX = new SqlSyntax('`', true, true, Set.of());
+
+    /** The server shows only the objects for which the user has a privilege. An equality saves MariaDB from opening every schema. */
+    private static final List<String> TRAITS = List.of(
+            "select lower(table_name), 'VIEW' from information_schema.views where table_schema = ",
+            "select lower(event_object_table), 'TRIGGER' from information_schema.triggers where event_object_schema = ",
+            "select lower(routine_name), 'FUNCTION' from information_schema.routines where routine_schema = ",
+            "select lower(table_name), 'CASCADE' from information_schema.referential_constraints where (update_rule not in"
+                    + " ('RESTRICT', 'NO ACTION') or delete_rule not in ('RESTRICT', 'NO ACTION')) and constraint_schema = ");
+
+    @Override
+    public SqlSyntax syntax() {
+        return SYNTAX;
+    }
+
+    /** Connector/J would query the user's name. */
+    @Override
+    public String address(Connection connection) throws SQLException {
+        return connection.getMetaData().getURL();
+    }
+
+    /** InnoDB locks the rows in the order of the index. */
     @Override
     public String lockClause() {
         return " for update";
     }
 
     @Override
-    public boolean locksOuterJoins() {
+    public boolean readsBehindLocks() {
         return true;
     }
 
@@ -21,10 +55,41 @@ final class MySqlRowLockSql implements RowLockSql {
         return failure.getErrorCode() == MySqlErrors.RECORD_CHANGED;
     }
 
+    /** A rejected statement leaves its transaction usable, so it needs no trial. */
+    @Override
+    public <T> Optional<T> tryQuery(
+            Connection connection,
+            @Nullable String trial,
+            String sql,
+            PreparedStatementSetter setter,
+            ResultSetExtractor<T> extractor)
+            throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            setter.setValues(statement);
+            return Optional.of(extractor.extractData(statement.executeQuery()));
+        } catch (SQLException e) {
+            if (String.valueOf(e.getSQLState()).startsWith("42") || e.getErrorCode() == MySqlErrors.READ_ONLY) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
     /** InnoDB does not reveal a row's writer. */
     @Override
-    public Writer writer() {
-        return new Writer.BySnapshot(
-                "select exists (select 1 from information_schema.triggers where trigger_schema = database())");
+    public Optional<RowVersions> versions() {
+        return Optional.empty();
+    }
+
+    @Override
+    public Lookup traits(Set<String> names, Set<String> schemas) {
+        StringJoiner sql = new StringJoiner(" union all ");
+        List<String> arguments = new ArrayList<>();
+        for (String query : TRAITS) {
+            sql.add(query + "database()");
+            schemas.forEach(schema -> sql.add(query + "?"));
+            arguments.addAll(schemas);
+        }
+        return new Lookup(sql.toString(), arguments);
     }
 }

@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.PGStatement;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.BaseStatement;
 import org.postgresql.core.QueryExecutor;
@@ -34,6 +35,11 @@ final class Pgjdbc {
 
     static @Nullable String setting(Connection physical, String name) {
         return ((BaseConnection) physical).getParameterStatus(name);
+    }
+
+    /** A statement that the server has prepared fails once after a migration has changed its result. */
+    static void planEachTime(Statement statement) throws SQLException {
+        statement.unwrap(PGStatement.class).setPrepareThreshold(0);
     }
 
     static boolean beginsReadOnly(Connection physical) {

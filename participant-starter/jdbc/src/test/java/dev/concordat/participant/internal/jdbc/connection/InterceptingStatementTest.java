@@ -12,6 +12,7 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.lostupdate.StatementGuard;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -41,6 +42,9 @@ class InterceptingStatementTest {
     void watch() throws SQLException {
         when(connection.delegate()).thenReturn(owner);
         when(interceptor.rules()).thenReturn(mock());
+        StatementGuard lostUpdates = mock();
+        when(lostUpdates.observe(any())).thenAnswer(call -> call.getArgument(0));
+        when(interceptor.guardAgainstLostUpdates(any())).thenReturn(lostUpdates);
         when(interceptor.beforeStatement(any())).thenReturn(BEFORE);
         statement = InterceptingStatement.wrap(PreparedStatement.class, connection, interceptor, real, SQL, null);
     }

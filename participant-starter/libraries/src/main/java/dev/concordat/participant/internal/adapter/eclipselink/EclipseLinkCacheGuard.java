@@ -40,8 +40,8 @@ public final class EclipseLinkCacheGuard implements BeanPostProcessor {
         }
 
         private synchronized void listen(EntityManager entities) {
-            if (!listening && findSharedEntity(entities).isPresent()) {
-                SharedCacheWrites.rejectIn(property(entities, "databaseSession"));
+            if (!listening) {
+                EntityWrites.register(property(entities, "databaseSession"));
             }
             listening = true;
         }

@@ -93,7 +93,7 @@ public final class SessionFactoryPostProcessor
                 if (factory != null && registered.add(factory)) {
                     interceptors.verify(factory.getSessionFactoryOptions());
                     CacheListener.register(factory);
-                    LostUpdateGuard.register(factory);
+                    EntityWrites.register(factory);
                     CommitHooks.register(factory);
                 }
             }

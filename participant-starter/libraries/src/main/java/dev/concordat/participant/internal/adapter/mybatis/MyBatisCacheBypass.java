@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.adapter.mybatis;
 
+import dev.concordat.participant.internal.jdbc.lostupdate.LibraryHints;
 import dev.concordat.participant.internal.support.PendingChanges;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopeCallbacks;
@@ -260,6 +261,11 @@ public final class MyBatisCacheBypass implements BeanPostProcessor {
                 ((Executor) invocation.getTarget()).clearLocalCache();
                 lastRead = read;
                 lastCallBackCount = callBackCount;
+            }
+            MappedStatement query = (MappedStatement) invocation.getArgs()[0];
+            if (query.getCache() != null && query.isUseCache()) {
+                LibraryHints.addCachedQuery(
+                        query.getBoundSql(invocation.getArgs()[1]).getSql());
             }
             return invocation.proceed();
         }

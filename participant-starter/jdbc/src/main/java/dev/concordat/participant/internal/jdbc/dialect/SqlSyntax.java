@@ -1,0 +1,12 @@
+package dev.concordat.participant.internal.jdbc.dialect;
+
+import java.util.Set;
+
+/**
+ * How a product quotes and comments by default.
+ *
+ * @param nameQuote encloses a name. Any other double or single quote encloses a string
+ * @param hashComments whether {@code #} begins a comment
+ * @param settingFunctions the functions that change a setting of the session
+ */
+public record SqlSyntax(char nameQuote, boolean backslashEscapes, boolean hashComments, Set<String> settingFunctions) {}
