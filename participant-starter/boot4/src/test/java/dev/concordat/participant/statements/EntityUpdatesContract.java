@@ -291,8 +291,11 @@ abstract class EntityUpdatesContract {
         }
     }
 
+    /** Hibernate reads it through a union, so the starter must already know that global transactions write the table. */
     @Test
-    void inheritedColumnInATablePerClassConflicts() {
+    void inheritedColumnInATablePerClassConflicts() throws Exception {
+        call(() -> entities.find(Vehicle.class, 0).trips = 5);
+
         assertConflicts(() -> {
             entities.find(Vehicle.class, 0).trips++;
             other.update("update bicycle set trips = 1");

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.concordat.participant.GlobalTransactionContext;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.RequiresNew;
+import dev.concordat.participant.internal.transaction.context.ScopePolicy;
+import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.context.TransactionRules;
 import dev.concordat.participant.statements.StatementsService.Caller;
 import dev.concordat.participant.testapp.TestRules;
@@ -183,7 +186,8 @@ abstract class OverwritesContract {
                 READ + "; update part set amount = amount - 1, state = 'mine' where id = 1",
                 READ + "; " + READ + " for update; " + WRITE,
                 READ + "; update part set amount = 5 where id = 1 and amount = 10",
-                READ + "; update part set amount = 5 where id = 1 and state = 'gone'"
+                READ
+                        + "; update part set amount = 5 where id = 1 and state = 'gone'; insert into part_use values (8, 2)"
             })
     void writeThatLosesNothingCommits(String script) throws Exception {
         assertThat(duringUndecided(
@@ -334,8 +338,10 @@ abstract class OverwritesContract {
     }
 
     private void runIndependently(String sql) {
-        Runnable inner = () -> service.bean(StatementsService.Methods.class).requiresNew(() -> run(sql));
-        GlobalTransactionContext.outside(inner).run();
+        BranchScope.current()
+                .ifPresent(scope ->
+                        scope.setPolicy(new ScopePolicy(true, RequiresNew.Mode.INDEPENDENT, Signatures.NONE), false));
+        service.bean(StatementsService.Methods.class).requiresNew(() -> run(sql));
     }
 
     @Test

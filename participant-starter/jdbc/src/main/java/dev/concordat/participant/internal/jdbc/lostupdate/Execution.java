@@ -199,7 +199,9 @@ final class Execution {
 
     /** This costs a round trip, so it is only for the tables that a global transaction has written, and only in such a transaction. */
     private void addBaseline(History caller, List<TableRead> tables) throws SQLException {
-        if (!context.isGlobal() || TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+        if (!context.isGlobal()
+                || context.autoCommit()
+                || TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
             return;
         }
         Baseline baseline = null;
