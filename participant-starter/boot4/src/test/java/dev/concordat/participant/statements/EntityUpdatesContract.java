@@ -149,6 +149,9 @@ abstract class EntityUpdatesContract {
     @AfterAll
     void close() {
         factory.close();
+        if (service.postgres) {
+            other.execute("select lo_unlink(oid) from pg_largeobject_metadata");
+        }
     }
 
     private void call(Runnable work) throws Exception {

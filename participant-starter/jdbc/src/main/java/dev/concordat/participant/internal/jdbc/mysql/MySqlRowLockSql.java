@@ -17,7 +17,12 @@ import org.springframework.jdbc.core.ResultSetExtractor;
 
 final class MySqlRowLockSql implements RowLockSql {
 
-    private static final SqlSyntax SYNTAX = new SqlSyntax('`', true, true, Set.of());
+    private static final SqlSyntax SYNTAX = new SqlSyntax(
+            '`',
+            true,
+            true,
+            Set.of(),
+            Set.of("now", "sysdate", "curdate", "utc_timestamp", "utc_date", "utc_time", "unix_timestamp"));
 
     /** The server shows only the objects for which the user has a privilege. An equality saves MariaDB from opening every schema. */
     private static final List<String> TRAITS = List.of(

@@ -20,7 +20,12 @@ import org.springframework.jdbc.core.ResultSetExtractor;
 
 final class PostgresRowLockSql implements RowLockSql {
 
-    private static final SqlSyntax SYNTAX = new SqlSyntax('"', false, false, Set.of("set_config"));
+    private static final SqlSyntax SYNTAX = new SqlSyntax(
+            '"',
+            false,
+            false,
+            Set.of("set_config"),
+            Set.of("now", "clock_timestamp", "statement_timestamp", "transaction_timestamp"));
 
     private static final String SAVEPOINT = "savepoint concordat_trial";
     private static final int TRIAL_RESULTS = 3;

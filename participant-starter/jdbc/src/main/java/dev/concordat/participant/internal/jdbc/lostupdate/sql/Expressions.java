@@ -7,14 +7,16 @@ import java.util.function.Predicate;
 /** Lists what an expression refers to. */
 final class Expressions {
 
-    private static final Set<String> CLOCKS = words("""
-            now current_timestamp current_date current_time localtime localtimestamp clock_timestamp statement_timestamp
-            transaction_timestamp sysdate curdate utc_timestamp utc_date utc_time unix_timestamp""");
+    /** The tokenizer replaces a product's own clocks with this one. */
+    static final String CLOCK = "current_timestamp";
+
+    private static final Set<String> CLOCKS =
+            Set.of(CLOCK, "current_date", "current_time", "localtime", "localtimestamp");
 
     /** These look like columns, but no statement assigns them. */
     private static final Set<String> VALUES = words("""
-            null true false default current_timestamp current_date current_time localtime localtimestamp utc_timestamp utc_date
-            utc_time current_user current_role current_schema session_user xmin xmax cmin cmax ctid""");
+            null true false default current_timestamp current_date current_time localtime localtimestamp current_user current_role
+            current_schema session_user xmin xmax cmin cmax ctid""");
 
     private static final Set<String> KEYWORDS = words("""
             select distinct from join on using where and or not in exists any all some between like ilike is case when then else end

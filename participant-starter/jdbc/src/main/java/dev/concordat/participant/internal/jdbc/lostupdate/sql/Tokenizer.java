@@ -85,7 +85,10 @@ final class Tokenizer {
         if (word.equals("end") && "case".equals(open.peek())) {
             open.pop();
         }
-        add(number ? Token.Kind.NUMBER : Token.Kind.WORD, word, end);
+        add(
+                number ? Token.Kind.NUMBER : Token.Kind.WORD,
+                syntax.clocks().contains(word) ? Expressions.CLOCK : word,
+                end);
         if (word.equals("case")) {
             open.push(word);
         }

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ParsedSqlTest {
 
-    private static final SqlSyntax STANDARD = new SqlSyntax('"', false, false, Set.of("set_config"));
-    private static final SqlSyntax BACKTICKS = new SqlSyntax('`', true, true, Set.of());
+    private static final SqlSyntax STANDARD = new SqlSyntax('"', false, false, Set.of("set_config"), Set.of("now"));
+    private static final SqlSyntax BACKTICKS = new SqlSyntax('`', true, true, Set.of(), Set.of());
 
     private static ParsedSql parse(String sql) {
         return ParsedSql.parse(sql, sql.contains("`") ? BACKTICKS : STANDARD);
