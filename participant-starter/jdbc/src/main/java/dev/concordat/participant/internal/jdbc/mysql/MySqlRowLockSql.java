@@ -24,12 +24,15 @@ final class MySqlRowLockSql implements RowLockSql {
             Set.of(),
             Set.of("now", "sysdate", "curdate", "utc_timestamp", "utc_date", "utc_time", "unix_timestamp"));
 
-    /** The server shows only the objects for which the user has a privilege. An equality saves MariaDB from opening every schema. */
+    /**
+     * The server shows only the objects for which the user has a privilege. An equality saves MariaDB from opening every schema,
+     * and MySQL's names have different collations.
+     */
     private static final List<String> TRAITS = List.of(
-            "select lower(table_name), 'VIEW' from information_schema.views where table_schema = ",
-            "select lower(event_object_table), 'TRIGGER' from information_schema.triggers where event_object_schema = ",
-            "select lower(routine_name), 'FUNCTION' from information_schema.routines where routine_schema = ",
-            "select lower(table_name), 'CASCADE' from information_schema.referential_constraints where (update_rule not in"
+            "select convert(lower(table_name) using utf8mb4), 'VIEW' from information_schema.views where table_schema = ",
+            "select convert(lower(event_object_table) using utf8mb4), 'TRIGGER' from information_schema.triggers where event_object_schema = ",
+            "select convert(lower(routine_name) using utf8mb4), 'FUNCTION' from information_schema.routines where routine_schema = ",
+            "select convert(lower(table_name) using utf8mb4), 'CASCADE' from information_schema.referential_constraints where (update_rule not in"
                     + " ('RESTRICT', 'NO ACTION') or delete_rule not in ('RESTRICT', 'NO ACTION')) and constraint_schema = ");
 
     @Override
