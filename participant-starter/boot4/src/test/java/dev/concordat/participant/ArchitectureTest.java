@@ -82,6 +82,7 @@ class ArchitectureTest {
             "propagation.OutgoingCalls",
             "propagation.PropagatingHttpClient",
             "propagation.PropagationHosts",
+            "retry.TransientFailures",
             "spi.CommitOutcome",
             "spi.Enlister",
             "spi.Enlistment",

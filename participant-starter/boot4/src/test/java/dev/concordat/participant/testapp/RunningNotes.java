@@ -69,6 +69,16 @@ public final class RunningNotes implements AutoCloseable {
         execute(
                 database,
                 "create table if not exists card (id bigint generated always as identity primary key, text text)");
+        return startWithoutTables(application, database, participant, coordinator, properties);
+    }
+
+    /** Starts an application that has tables of its own, on any kind of database. */
+    public static RunningNotes startWithoutTables(
+            Class<?> application,
+            Database database,
+            String participant,
+            StubCoordinator coordinator,
+            String... properties) {
         Map<String, String> all = new LinkedHashMap<>();
         all.put("server.port", "0");
         all.put("spring.main.banner-mode", "off");

@@ -2,10 +2,12 @@ package dev.concordat.participant.propagation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.concordat.participant.internal.adapter.springweb.RestClients;
 import dev.concordat.participant.internal.transaction.branch.BranchRegistry;
 import dev.concordat.participant.internal.transaction.branch.CompletionIntent;
+import dev.concordat.participant.internal.transaction.branch.Conflict;
 import dev.concordat.participant.internal.transaction.branch.OwningCluster;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.testapp.TestRules;
@@ -42,6 +44,26 @@ class FailedCallsTest {
 
     @AutoClose
     private final BoundTransaction transaction = new BoundTransaction();
+
+    @ParameterizedTest
+    @EnumSource(names = {"REST_CLIENT", "REST_TEMPLATE", "WEB_CLIENT", "FEIGN", "ASYNC_FEIGN"})
+    void theExceptionOfAConflictShowsItAfterAnotherCall(TestClient client) throws Exception {
+        Throwable thrown = catchThrowable(() -> client.get(transaction.calls, server.url("/conflict/error")));
+        client.get(transaction.calls, server.url("/ok"));
+
+        assertThat(transaction.scope.conflicts().explain(thrown)).contains(Conflict.VERSION);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aReportedConflictExplainsTheFailureUntilAnotherCall(TestClient client) throws Exception {
+        // The JDK's client returns the error as a response.
+        Throwable thrown = catchThrowable(() -> client.get(transaction.calls, server.url("/conflict/error")));
+        assertThat(transaction.scope.conflicts().explain(thrown)).contains(Conflict.VERSION);
+
+        client.get(transaction.calls, server.url("/ok"));
+        assertThat(transaction.scope.conflicts().explain(null)).isEmpty();
+    }
 
     @ParameterizedTest
     @EnumSource

@@ -106,6 +106,7 @@ final class StackFrames {
             INTERNAL + "spring.threads.",
             INTERNAL + "transaction.outgoing.",
             INTERNAL + "transaction.context.PropagatingExecutor",
+            INTERNAL + "transaction.context.ConflictObserver",
             INTERNAL + "transaction.context.Handover",
             INTERNAL + "transaction.context.Overloads");
 

@@ -3,6 +3,7 @@ package dev.concordat.verification.boot42;
 import static dev.concordat.verification.boot42.Stock.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.GlobalTransactionAbortedException;
@@ -11,6 +12,7 @@ import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Prepare;
 import dev.concordat.participant.StrayThreadException;
+import dev.concordat.participant.retry.TransientFailures;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCalls;
@@ -69,6 +71,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.WebApplicationType;
@@ -195,6 +198,15 @@ class GrpcTest {
                         .query()
                         .listOfRows()
                         .isEmpty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"deadlock, true", "version, true", "thrown, false", "error, false"})
+    void onlyAConflictIsTransient(String request, boolean expected) {
+        Throwable thrown = catchThrowable(() -> global.execute(transaction -> Stock.call(channel, request)));
+
+        assertThat(thrown).isInstanceOf(StatusRuntimeException.class);
+        assertThat(TransientFailures.isTransient(thrown)).isEqualTo(expected);
     }
 
     @ParameterizedTest

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.MDC;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.core.task.AsyncTaskExecutor;
+import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -106,6 +107,11 @@ class Stock implements BindableService {
                 jdbc.sql("update items set name = name || '+'").update();
                 respond(response, "sold");
             }
+            case "deadlock" -> jdbc.sql("do 'begin raise deadlock_detected; end'").update();
+            case "version" ->
+                response.onError(Status.ABORTED
+                        .withCause(new OptimisticLockingFailureException("planned"))
+                        .asException());
             case "async" -> executor.execute(add);
             case "ping" -> respond(response, "pong");
             case "endless" -> response.onNext("first");

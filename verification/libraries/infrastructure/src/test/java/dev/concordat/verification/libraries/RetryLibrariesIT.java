@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Named.named;
 
 import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.retry.TransientFailures;
 import dev.failsafe.Failsafe;
 import io.github.resilience4j.retry.Retry;
+import io.github.resilience4j.retry.RetryConfig;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -19,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.core.retry.RetryPolicy;
 import org.springframework.core.retry.RetryTemplate;
 
 /** The starter recognizes retry libraries and transaction callbacks by their stack frames, which an upgrade can rename. */
@@ -44,6 +48,50 @@ class RetryLibrariesIT extends ShopFixture {
                         "Failsafe",
                         work -> Failsafe.with(dev.failsafe.RetryPolicy.ofDefaults())
                                 .run(work::run)));
+    }
+
+    static Stream<Named<Consumer<Runnable>>> librariesWithThePredicate() {
+        TransientFailures predicate = new TransientFailures();
+        return Stream.of(
+                named(
+                        "Spring Framework",
+                        work -> new RetryTemplate(RetryPolicy.builder()
+                                        .predicate(predicate)
+                                        .delay(Duration.ZERO)
+                                        .build())
+                                .invoke(work)),
+                named(
+                        "Spring Retry",
+                        work -> org.springframework.retry.support.RetryTemplate.builder()
+                                .retryOn(predicate)
+                                .build()
+                                .execute(context -> {
+                                    work.run();
+                                    return true;
+                                })),
+                named(
+                        "Resilience4j",
+                        work -> Retry.of(
+                                        "notes",
+                                        RetryConfig.custom()
+                                                .retryOnException(predicate)
+                                                .waitDuration(Duration.ofMillis(1))
+                                                .build())
+                                .executeRunnable(work)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("librariesWithThePredicate")
+    void libraryRetriesATransactionOnlyAfterAConflict(Consumer<Runnable> library) {
+        assertThatThrownBy(() -> library.accept(() -> commit(() -> {
+                    if (attempts.incrementAndGet() == 1) {
+                        jdbc.execute("do 'begin raise serialization_failure; end'");
+                    }
+                    throw new IllegalStateException("sold out");
+                })))
+                .hasMessage("sold out");
+
+        assertThat(attempts).hasValue(2);
     }
 
     @ParameterizedTest

@@ -14,6 +14,7 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.retry.TransientFailures;
 import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import jakarta.persistence.EntityManager;
@@ -80,7 +81,6 @@ class RunningServicesIT {
     private void compileOrders() throws IOException {
         String service = replaceLastMethod(
                 GUIDE.blockWith("class Orders"), "@GlobalTransactional", CHECKLIST.blockWith("void pay"));
-        shop.compile("TransientFailures", CHECKLIST.blockWith("class TransientFailures"));
         shop.compile("Orders", "@EnableResilientMethods " + service);
         shop.compile(
                 "EarlierOrders",
@@ -124,7 +124,9 @@ class RunningServicesIT {
     void secondUpdateAfterAPlainReadIsRejected() {
         CompletableFuture<Void> second = buyBeforeTheFirstBuyerCommits("/reservations/book");
 
-        assertThatThrownBy(second::join).hasCauseInstanceOf(HttpServerErrorException.class);
+        assertThatThrownBy(second::join)
+                .hasCauseInstanceOf(HttpServerErrorException.class)
+                .matches(new TransientFailures());
         assertThat(available(stock, "item")).isEqualTo(9);
     }
 
@@ -139,7 +141,9 @@ class RunningServicesIT {
     void versionRejectsTheSecondUpdate() {
         CompletableFuture<Void> second = buyBeforeTheFirstBuyerCommits("/versioned/book");
 
-        assertThatThrownBy(second::join).hasCauseInstanceOf(HttpServerErrorException.class);
+        assertThatThrownBy(second::join)
+                .hasCauseInstanceOf(HttpServerErrorException.class)
+                .matches(new TransientFailures());
         assertThat(available(stock, "versioned_item")).isEqualTo(9);
     }
 

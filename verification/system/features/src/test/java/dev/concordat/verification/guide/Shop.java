@@ -34,6 +34,7 @@ final class Shop implements AutoCloseable {
                     PACKAGE + ".ShopApplication.*",
                     "dev.concordat.participant.GlobalTransactionAbortedException",
                     "dev.concordat.participant.GlobalTransactional",
+                    "dev.concordat.participant.retry.TransientFailures",
                     "jakarta.persistence.*",
                     "java.lang.reflect.Method",
                     "java.util.*",

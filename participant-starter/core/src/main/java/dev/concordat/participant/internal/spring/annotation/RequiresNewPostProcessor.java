@@ -4,6 +4,7 @@ import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.CommitsAfterExceptions;
+import dev.concordat.participant.internal.transaction.context.ConflictObserver;
 import dev.concordat.participant.internal.transaction.context.Overloads;
 import dev.concordat.participant.internal.transaction.context.PersistenceContexts;
 import dev.concordat.participant.internal.transaction.context.RequiresNew;
@@ -30,7 +31,7 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
  * Spring's transaction advisor sets the mark, and one inside it clears the mark. This post-processor runs after those
  * that create proxies and before the one for {@code @GlobalTransactional}, whose advisor is placed directly outside the
  * local transaction and therefore inside the marking advisor.
- * It also adds {@link Overloads}, {@link CommitsAfterExceptions} and {@link MandatoryAttributeSource}.
+ * It also adds {@link Overloads}, {@link CommitsAfterExceptions}, {@link ConflictObserver} and {@link MandatoryAttributeSource}.
  */
 public final class RequiresNewPostProcessor implements SmartInstantiationAwareBeanPostProcessor, Ordered {
 
@@ -90,6 +91,7 @@ public final class RequiresNewPostProcessor implements SmartInstantiationAwareBe
         advised.addAdvisor(position + 1, new DefaultPointcutAdvisor(commits, commits));
         advised.addAdvisor(position + 1, new DefaultPointcutAdvisor(pointcut, new ClearingInterceptor()));
         advised.addAdvisor(position, new DefaultPointcutAdvisor(pointcut, new MarkingInterceptor()));
+        advised.addAdvisor(position, new DefaultPointcutAdvisor(commits, new ConflictObserver()));
         Overloads overloads = new Overloads();
         advised.addAdvisor(position, new DefaultPointcutAdvisor(overloads, overloads));
     }

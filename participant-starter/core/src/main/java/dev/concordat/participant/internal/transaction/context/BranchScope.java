@@ -44,6 +44,7 @@ public final class BranchScope {
     private final LoadedEntities loadedEntities = new LoadedEntities();
     private final AtomicReference<@Nullable String> failureHint = new AtomicReference<>();
     private final FailureNotes failures = new FailureNotes();
+    private final ScopeConflicts conflicts = new ScopeConflicts(this);
     private final OpenTasks tasks;
     private final KnownHolders holders;
     private final MissedWork missedWork;
@@ -314,6 +315,10 @@ public final class BranchScope {
 
     public FailureNotes failures() {
         return failures;
+    }
+
+    public ScopeConflicts conflicts() {
+        return conflicts;
     }
 
     /** Records a hint that helps to explain a failure of this transaction. It replaces the previous hint. */

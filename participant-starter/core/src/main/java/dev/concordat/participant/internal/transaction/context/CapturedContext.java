@@ -229,6 +229,7 @@ public final class CapturedContext {
     /** Records the failure of a task whose future receives it, which the application may never read. */
     public void onFailure(Throwable failure) {
         if (participated || result.delivery() == Delivery.PIPELINE) {
+            scope.conflicts().onUnhandled(failure);
             scope.missedWork()
                     .recordFailedTask(
                             callSite,
@@ -254,7 +255,7 @@ public final class CapturedContext {
      * begun no branch or call, because it may have been about to write.
      */
     public void onUncaughtFailure(Throwable failure) {
-
+        scope.conflicts().onUnhandled(failure);
         scope.branches()
                 .setRollbackOnly(new AbortCause(
                         AbortCode.FAILED_WORK,

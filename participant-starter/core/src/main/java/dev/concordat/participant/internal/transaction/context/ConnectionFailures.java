@@ -1,16 +1,14 @@
 package dev.concordat.participant.internal.transaction.context;
 
+import dev.concordat.participant.internal.support.Causes;
 import dev.concordat.participant.internal.transaction.branch.LocalWork;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Tracks statements that had no working connection to a participating database. They may have opened no branch, so nothing else
  * shows that their work is missing.
  */
 public final class ConnectionFailures {
-
-    private static final int MAX_CAUSES = 32;
 
     private ConnectionFailures() {}
 
@@ -63,12 +61,6 @@ public final class ConnectionFailures {
 
     /** Whether {@link #record} has recorded this exception or one of its causes. */
     public static boolean isRecorded(Throwable thrown) {
-        Throwable cause = thrown;
-        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++, cause = cause.getCause()) {
-            if (Stream.of(cause.getSuppressed()).anyMatch(MissingStatement.class::isInstance)) {
-                return true;
-            }
-        }
-        return false;
+        return Causes.findSuppressed(thrown, MissingStatement.class).findAny().isPresent();
     }
 }

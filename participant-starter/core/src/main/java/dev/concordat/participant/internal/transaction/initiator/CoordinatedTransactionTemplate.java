@@ -78,7 +78,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         boolean succeeded = false;
         try {
             T result = switch (plan.action()) {
-                case BEGIN -> new Chain(rules, plan, checkThread(plan), 0, null).proceed(null, callback);
+                case BEGIN -> begin(rules, plan, callback);
                 case JOIN -> join(rules, callback);
                 case RUN_WITHOUT -> plan.suspendsCurrent() ? runUnbound(callback) : callback.execute(null);
             };
@@ -89,6 +89,13 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
                 suspended.resume(succeeded);
             }
         }
+    }
+
+    private <T extends @Nullable Object, E extends Throwable> T begin(
+            RollbackRules rules, CallPlan plan, GlobalTransactionCallback<T, E> callback) throws E {
+        TransactionAttempt attempt = new TransactionAttempt(rules.options());
+        Chain chain = new Chain(attempt, rules, plan, checkThread(plan), 0, null);
+        return attempt.<T, E>run(() -> chain.proceed(null, callback));
     }
 
     private CallPlan plan(GlobalTransactionOptions options) {
@@ -117,6 +124,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     /** The features from a position onwards, followed by the transaction itself. */
     private final class Chain implements TransactionFeature.Next {
 
+        private final TransactionAttempt attempt;
         private final RollbackRules rules;
         private final GlobalTransactionOptions options;
         private final CallPlan plan;
@@ -125,11 +133,13 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         private final @Nullable BranchScope passedOn;
 
         Chain(
+                TransactionAttempt attempt,
                 RollbackRules rules,
                 CallPlan plan,
                 boolean inSubmittedTask,
                 int position,
                 @Nullable BranchScope passedOn) {
+            this.attempt = attempt;
             this.rules = rules;
             this.options = rules.options();
             this.plan = plan;
@@ -161,11 +171,13 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
                 @Nullable BranchScope chosen, GlobalTransactionCallback<T, E> work) throws E {
             for (int i = position; i < features.size(); i++) {
                 if (features.get(i).appliesTo(options, plan)) {
-                    return features.get(i).begin(options, work, new Chain(rules, plan, inSubmittedTask, i + 1, chosen));
+                    return features.get(i)
+                            .begin(options, work, new Chain(attempt, rules, plan, inSubmittedTask, i + 1, chosen));
                 }
             }
             BranchScope scope = chosen == null ? scope() : chosen;
             configure(scope);
+            attempt.onBegin(scope);
             // The scope itself is bound only during the work, but the lines of its completion belong to it too.
             try (BranchScope.Binding logged = scope.policy().logContext().bind(scope)) {
                 return scope.completion().run(() -> run(scope, rules, work));

@@ -1,6 +1,8 @@
 package dev.concordat.participant.internal.transaction.outgoing;
 
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
+import dev.concordat.participant.internal.transaction.branch.Conflict;
+import dev.concordat.participant.internal.transaction.context.ConflictExceptions;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,6 +10,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
@@ -80,9 +83,20 @@ public final class ApplicationCall {
         return exchanges.stream().anyMatch(OutgoingCall::hasWork);
     }
 
-    /** Whether the result that the application receives can contradict what a callee has kept or undone. */
+    /** Whether the result that the application receives can contradict what a callee has kept or undone, or reports a conflict. */
     public boolean needsResult() {
-        return exchanges.stream().anyMatch(exchange -> exchange.hasWork() || exchange.isUndone());
+        return conflict().isPresent()
+                || exchanges.stream().anyMatch(exchange -> exchange.hasWork() || exchange.isUndone());
+    }
+
+    /** Returns the conflict on which the last exchange has failed. */
+    public Optional<Conflict> conflict() {
+        return exchanges.isEmpty() ? Optional.empty() : exchanges.getLast().conflict();
+    }
+
+    /** Lets the call's exception show its conflict, even if the application makes other calls before it throws it again. */
+    public void markConflict(Throwable failure) {
+        conflict().ifPresent(conflict -> ConflictExceptions.mark(failure, conflict));
     }
 
     /** Records the status that the application receives. */
@@ -111,6 +125,7 @@ public final class ApplicationCall {
 
     /** Records that the application receives an exception. */
     public void onFailure(Throwable failure) {
+        markConflict(failure);
         discard(failure.getClass().getSimpleName());
     }
 

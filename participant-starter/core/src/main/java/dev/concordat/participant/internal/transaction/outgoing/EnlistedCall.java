@@ -6,6 +6,8 @@ import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.CallDecision;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.branch.CalleeFailure;
+import dev.concordat.participant.internal.transaction.branch.Conflict;
+import dev.concordat.participant.internal.transaction.branch.ConflictReport;
 import dev.concordat.participant.internal.transaction.branch.HolderList;
 import dev.concordat.participant.internal.transaction.branch.TransactionOrigin;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -45,7 +47,9 @@ public final class EnlistedCall implements OutgoingCall {
     private final BranchId branch;
     private final URI address;
     private final Request request;
+    private final Thread sender = Thread.currentThread();
     private volatile @Nullable CalleeFailure calleeFailure;
+    private volatile @Nullable Conflict conflict;
     private volatile @Nullable String errorName;
 
     /** The method of the request, if the calling thread waits for it. */
@@ -69,6 +73,7 @@ public final class EnlistedCall implements OutgoingCall {
         this.scope = scope;
         this.branch = branch;
         this.address = address;
+        scope.conflicts().onCall(request);
     }
 
     @Override
@@ -133,6 +138,7 @@ public final class EnlistedCall implements OutgoingCall {
         }
         String decision = join(headers.apply(CallDecision.HEADER));
         calleeFailure = CalleeFailure.parse(decision, branch).orElse(null);
+        recordConflict(ConflictReport.parse(decision, branch), status);
         CallDecision decided = CallDecision.parse(decision, branch).orElse(null);
         if (decided == CallDecision.UNDONE) {
             markUndone();
@@ -152,6 +158,20 @@ public final class EnlistedCall implements OutgoingCall {
                                     + AbortHeader.parse(refusals.get(0)).cause(),
                             describe(status));
         }
+    }
+
+    /** A success with an explained failure has a refused vote, so the caller cannot overcome its conflict. */
+    private void recordConflict(ConflictReport report, int status) {
+        scope.conflicts().onResponse(report, sender, request);
+        conflict = report.conflict();
+        if (status < FIRST_ERROR && calleeFailure != null) {
+            conflict().ifPresent(scope.conflicts()::recordFinal);
+        }
+    }
+
+    @Override
+    public Optional<Conflict> conflict() {
+        return Optional.ofNullable(conflict);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.transaction.outgoing;
 
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.transaction.branch.Conflict;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchesHeader;
@@ -135,6 +136,11 @@ public final class InnerRequests {
                     outer.markSent();
                 }
             }
+        }
+
+        @Override
+        public Optional<Conflict> conflict() {
+            return outer.conflict();
         }
 
         @Override

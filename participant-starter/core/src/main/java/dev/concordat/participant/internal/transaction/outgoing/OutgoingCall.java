@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.transaction.outgoing;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
+import dev.concordat.participant.internal.transaction.branch.Conflict;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.protocol.AbortHeader;
@@ -12,6 +13,7 @@ import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.internal.ReceiptsHeader;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -121,6 +123,11 @@ public sealed interface OutgoingCall extends CallAttempt
     /** Whether the call has failed after work, which therefore does not commit. */
     default boolean isUndone() {
         return false;
+    }
+
+    /** Returns the conflict on which the callee has reported that the call failed. */
+    default Optional<Conflict> conflict() {
+        return Optional.empty();
     }
 
     /** Records that the application receives a success, which is wrong if the call {@linkplain #isUndone is undone}. */

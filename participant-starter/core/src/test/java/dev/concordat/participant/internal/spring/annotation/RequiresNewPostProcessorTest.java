@@ -162,7 +162,7 @@ class RequiresNewPostProcessorTest {
 
         processed(early);
 
-        assertThat(((Advised) early).getAdvisors()).hasSize(advisors).hasSize(5);
+        assertThat(((Advised) early).getAdvisors()).hasSize(advisors).hasSize(6);
     }
 
     @Test

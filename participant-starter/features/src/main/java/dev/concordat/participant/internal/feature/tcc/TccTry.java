@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.feature.tcc;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.feature.lock.PlaceholderBranches;
+import dev.concordat.participant.internal.jdbc.dialect.SqlConflicts;
 import dev.concordat.participant.internal.jdbc.dialect.TccStore.State;
 import dev.concordat.participant.internal.transaction.branch.StepIds;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -71,8 +72,11 @@ final class TccTry {
         Enlistment enlistment = enlist(enlister);
         Object result;
         try (enlistment) {
+            scope.conflicts().onWork();
             result = runIn(enlistment);
         } catch (Throwable e) {
+            SqlConflicts.find(e).ifPresent(conflict -> scope.conflicts().record(conflict, e));
+            scope.conflicts().onLocalFailure(e);
             if (trying) {
                 List<StoredArguments> arguments = Stream.concat(
                                 Stream.ofNullable(received), storableArguments().stream())

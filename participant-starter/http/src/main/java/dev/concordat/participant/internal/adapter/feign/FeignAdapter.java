@@ -38,7 +38,7 @@ public final class FeignAdapter {
 
     private final CallOpener calls;
 
-    /** The calls that have work, by the request that their response names. */
+    /** The calls that have work or a conflict, by the request that their response names. */
     private final Map<Request, ApplicationCall> undecoded = Collections.synchronizedMap(new WeakHashMap<>());
 
     public FeignAdapter(CallOpener calls) {
@@ -126,7 +126,7 @@ public final class FeignAdapter {
 
     private Response watch(ApplicationCall whole, Response response) {
         whole.onStatus(response.status());
-        if (!whole.hasWork()) {
+        if (!whole.hasWork() && whole.conflict().isEmpty()) {
             return response;
         }
         undecoded.put(response.request(), whole);

@@ -82,8 +82,9 @@ public final class BranchContextFilter implements Filter {
     }
 
     /** Records that the controller has thrown, if this filter runs the request in a scope. */
-    static void onHandlerException(HttpServletRequest request) {
+    static void onHandlerException(HttpServletRequest request, Exception thrown) {
         if (request.getAttribute(RUNNING) instanceof BranchScope scope) {
+            scope.conflicts().onUnhandled(thrown);
             ErrorHandling.begin(scope);
         }
     }

@@ -36,7 +36,7 @@ public final class RefusalResolver implements HandlerExceptionResolver, Ordered 
     public @Nullable ModelAndView resolveException(
             HttpServletRequest request, HttpServletResponse response, @Nullable Object handler, Exception thrown) {
         ConnectionFailures.onHandlerException(thrown);
-        BranchContextFilter.onHandlerException(request);
+        BranchContextFilter.onHandlerException(request, thrown);
         if (isMissingConverter(thrown)) {
             BranchesResponse.restoreFlushed(response);
         }

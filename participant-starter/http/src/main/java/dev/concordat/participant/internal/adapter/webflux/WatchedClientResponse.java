@@ -8,6 +8,7 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.http.client.reactive.ClientHttpResponse;
 import org.springframework.web.reactive.function.BodyExtractor;
 import org.springframework.web.reactive.function.client.ClientResponse;
+import org.springframework.web.reactive.function.client.WebClientResponseException;
 import org.springframework.web.reactive.function.client.support.ClientResponseWrapper;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -96,6 +97,16 @@ final class WatchedClientResponse extends ClientResponseWrapper {
     @Override
     public <T> Mono<ResponseEntity<List<T>>> toEntityList(ParameterizedTypeReference<T> type) {
         return watch(super.toEntityList(type), call);
+    }
+
+    @Override
+    public Mono<WebClientResponseException> createException() {
+        return super.createException().doOnNext(call::markConflict);
+    }
+
+    @Override
+    public <T> Mono<T> createError() {
+        return super.<T>createError().doOnError(call::markConflict);
     }
 
     @Override

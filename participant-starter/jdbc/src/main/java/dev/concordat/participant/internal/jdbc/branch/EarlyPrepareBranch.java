@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.branch;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.jdbc.dialect.FailureSummary;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
+import dev.concordat.participant.internal.jdbc.dialect.SqlConflicts;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.transaction.branch.LocalWork;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -65,6 +66,7 @@ public final class EarlyPrepareBranch extends LocalBranch {
         boolean query =
                 scope().branches().local().countsQueries() && openBranch().isPreparedAfterOnlyReading(connection);
         BranchPreparer.Result result = transaction().vote(connection, scope().timeLeft());
+        SqlConflicts.record(scope(), result.failure());
         if (onePhase.flatMap(OnePhaseCommit::result).isEmpty()) {
             recordVote(result);
             if (query && result.vote() == Vote.PREPARED) {

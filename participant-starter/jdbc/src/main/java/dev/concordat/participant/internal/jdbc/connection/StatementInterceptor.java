@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.FailureSummary;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
+import dev.concordat.participant.internal.jdbc.dialect.SqlConflicts;
 import dev.concordat.participant.internal.jdbc.dialect.SqlRules;
 import dev.concordat.participant.internal.jdbc.lostupdate.StatementGuard;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -168,6 +169,7 @@ final class StatementInterceptor {
             return;
         }
         current.afterStatement();
+        current.scope().conflicts().onWork();
         transaction.requireSameSession(current);
         if (written) {
             current.openBranch().markWritten();
@@ -197,6 +199,7 @@ final class StatementInterceptor {
             work.explainIfEnded(e);
         }
         Exception translated = current.openBranch().translateFailure(e);
+        SqlConflicts.record(current.scope(), translated);
         if (!FailureSummary.followsEarlierFailure(translated)) {
             current.scope()
                     .failures()

@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FailureSummary;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.Sql;
+import dev.concordat.participant.internal.jdbc.dialect.SqlConflicts;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.jdbc.dialect.SqlTraits;
 import dev.concordat.participant.internal.jdbc.dialect.VariableChange;
@@ -290,6 +291,7 @@ public final class HeldWork extends LocalBranch {
             held.commitWork(this);
             return query;
         } catch (SQLException | RuntimeException e) {
+            SqlConflicts.record(scope(), e);
             if (!FailureSummary.followsEarlierFailure(e)) {
                 scope().failures().record("a local commit failed: " + FailureSummary.ofVote(e));
             }

@@ -28,8 +28,6 @@ public final class SqlStates {
     /** MariaDB's error. */
     private static final int CONNECTION_KILLED = 1927;
 
-    private static final Set<String> SERIALIZATION_FAILURES = Set.of("40001", "40P01");
-
     private SqlStates() {}
 
     /** Describes for an exception why a branch could not vote or commit. A conflict with another transaction is marked as transient. */
@@ -38,7 +36,7 @@ public final class SqlStates {
     }
 
     static String transienceMarker(@Nullable Throwable failure) {
-        return SERIALIZATION_FAILURES.contains(of(failure)) ? AbortCause.SERIALIZATION_FAILURE : "";
+        return SqlConflicts.find(failure).isPresent() ? AbortCause.SERIALIZATION_FAILURE : "";
     }
 
     /** Whether a failure comes from the server's present state, rather than from a rejection of the statement itself. */

@@ -245,6 +245,7 @@ final class DubboAttempts {
         if (failure == null) {
             whole.onSuccess();
         } else {
+            whole.markConflict(failure);
             whole.discard(describe(failure));
         }
     }

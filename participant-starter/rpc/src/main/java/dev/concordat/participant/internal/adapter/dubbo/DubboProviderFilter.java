@@ -209,6 +209,9 @@ public final class DubboProviderFilter implements Filter {
 
     private AppResponse finish(IncomingCall call, AppResponse response) {
         int status = response.hasException() ? DubboAttachments.FAILED : DubboAttachments.SUCCEEDED;
+        if (response.hasException()) {
+            call.scope().conflicts().onUnhandled(response.getException());
+        }
         attach(response, call.finishWithHeaders(response.hasException(), status, null));
         response.setAttachment(DubboAttachments.STATUS, Integer.toString(status));
         Optional<RefusalResponse> refused = RefusalResponse.from(response.getException());

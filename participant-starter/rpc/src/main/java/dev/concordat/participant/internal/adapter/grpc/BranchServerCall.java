@@ -170,6 +170,9 @@ final class BranchServerCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         call.scope().tasks().awaitAll();
         Result last = takeResult();
         Status status = context.isCancelled() ? Status.CANCELLED : last.status();
+        if (!status.isOk()) {
+            call.scope().conflicts().onUnhandled(status.getCause());
+        }
         Map<String, String> fields = new LinkedHashMap<>();
         try {
             fields.putAll(call.finishWithHeaders(!status.isOk(), GrpcMapping.httpStatus(status), null));

@@ -13,6 +13,7 @@ import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Prepare;
 import dev.concordat.participant.Propagation;
+import dev.concordat.participant.retry.TransientFailures;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ScopePolicy;
 import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
@@ -122,6 +123,17 @@ class DubboTest {
         Stream.of(shop, stock)
                 .forEach(node ->
                         node.bean(JdbcClient.class).sql("delete from items").update());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"dubbo, deadlock, true", "tri, deadlock, true", "dubbo, version, true", "dubbo, wrapped, false"})
+    void onlyAConflictIsTransient(String protocol, String request, boolean expected) {
+        Stock remote = shop.refer(stock.url(protocol));
+
+        Throwable thrown = catchThrowable(() -> commit(DEFAULTS, () -> remote.add(request)));
+
+        assertThat(thrown).isNotNull();
+        assertThat(TransientFailures.isTransient(thrown)).isEqualTo(expected);
     }
 
     @ParameterizedTest

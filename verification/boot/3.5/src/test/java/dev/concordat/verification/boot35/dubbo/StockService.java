@@ -12,6 +12,7 @@ import org.apache.dubbo.rpc.RpcContext;
 import org.slf4j.MDC;
 import org.springframework.core.task.AsyncTaskExecutor;
 import org.springframework.dao.DataIntegrityViolationException;
+import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -67,6 +68,8 @@ public class StockService implements Stock {
                 }));
             }
             case "sell" -> jdbc.sql("update items set name = name || '+'").update();
+            case "deadlock" -> jdbc.sql("do 'begin raise deadlock_detected; end'").update();
+            case "version" -> throw new OptimisticLockingFailureException("planned");
             case "refused" -> jdbc.sql("commit").update();
             case "thrown", "hidden" -> {
                 insert(request);
