@@ -758,17 +758,48 @@ abstract class IdempotencyCases {
         assertThat(runs).hasValue(2);
     }
 
-    /** A caller without a principal reads and writes the same row as releases without owners did. */
-    @Test
-    void callerWithoutAPrincipalRepeatsAUsersCallAndViceVersa() {
-        payAs("ada");
-        assertThat(pay().run()).isOne();
+    private int payAsGuest() {
         var anonymous = new AnonymousAuthenticationToken("key", "guest", AuthorityUtils.createAuthorityList("GUEST"));
-        assertThat(as(anonymous, this::pay).run()).isOne();
+        return as(anonymous, this::pay).run();
+    }
 
-        template.execute(once, tx -> book());
-        assertThat(as(user("ada"), () -> template.execute(once, tx -> book())).run())
-                .isEqualTo(2);
+    /** The thread has neither a user nor a request. */
+    private int payAsJob() throws Exception {
+        return threads.submit(this::pay).get().run();
+    }
+
+    @Test
+    void guestDoesNotGetAUsersResult() {
+        assertThat(List.of(payAs("ada"), payAsGuest(), payAs("ada"), payAsGuest()))
+                .containsExactly(1, 2, 1, 2);
+    }
+
+    @Test
+    void userDoesNotGetAGuestsResult() {
+        assertThat(List.of(payAsGuest(), payAs("ada"), payAsGuest(), payAs("ada")))
+                .containsExactly(1, 2, 1, 2);
+    }
+
+    @Test
+    void jobRepeatsAUsersCall() throws Exception {
+        assertThat(List.of(payAs("ada"), payAsJob())).containsOnly(1);
+    }
+
+    @Test
+    void everyCallerRepeatsAJobsCall() throws Exception {
+        assertThat(List.of(payAsJob(), payAs("ada"), payAsGuest())).containsOnly(1);
+    }
+
+    @Test
+    void olderResultWithoutAnOwnerMatchesNoUser() throws Exception {
+        payAsJob();
+        jdbc.update(
+                "update concordat_idempotency set result = replace(result, ?, '') where idempotency_key = ?",
+                ",\"shared\":true",
+                key);
+
+        assertThatThrownBy(() -> payAs("ada")).hasMessageContaining("an older starter has not stored");
+        assertThat(List.of(payAsGuest(), payAsJob(), runs.get())).containsOnly(1);
     }
 
     @Test

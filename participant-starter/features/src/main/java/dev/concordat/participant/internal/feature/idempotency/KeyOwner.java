@@ -12,14 +12,33 @@ import org.jspecify.annotations.Nullable;
  */
 record KeyOwner(String hash, @Nullable String unnamedType) {
 
+    /** The hash of no parts equals that of no name. */
+    private static final KeyOwner GUEST = new KeyOwner(Fingerprint.hash(Stream.empty()), null);
+
     static KeyOwner of(Users.User user, Entities entities) {
-        if (user instanceof Users.Named named) {
-            return new KeyOwner(Fingerprint.hash(Stream.of(named.name())), null);
-        }
-        Object principal = ((Users.Unnamed) user).principal();
+        return switch (user) {
+            case Users.Guest _ -> GUEST;
+            case Users.Named(String name) -> new KeyOwner(Fingerprint.hash(Stream.of(name)), null);
+            case Users.Unnamed(Object principal) -> ofUnnamed(principal, entities);
+        };
+    }
+
+    private static KeyOwner ofUnnamed(Object principal, Entities entities) {
         return new KeyOwner(
                 new ValueGraph(Collections.singletonList(principal), entities, false).hash(field -> true),
                 principal.getClass().getName());
+    }
+
+    /**
+     * Throws unless this user may have a result that does not state whose it is. Such a result is a guest's in an application
+     * without users, and otherwise may be anyone's.
+     */
+    void requireMatchOfUnknownOwner() {
+        if (!equals(GUEST)) {
+            throw new IllegalStateException("This call has not committed, because its idempotency key was already used,"
+                    + " and an older starter has not stored whether by this user. Check whether the earlier call"
+                    + " was this user's, and if not, use another key");
+        }
     }
 
     /**
@@ -30,6 +49,9 @@ record KeyOwner(String hash, @Nullable String unnamedType) {
     boolean differsFrom(KeyOwner other) {
         if (hash.equals(other.hash)) {
             return false;
+        }
+        if (equals(GUEST) || other.equals(GUEST)) {
+            return true;
         }
         String unnamed = unnamedType == null ? other.unnamedType : unnamedType;
         if (unnamed != null) {

@@ -26,7 +26,7 @@ import org.springframework.transaction.TransactionSystemException;
  * deleted only under its row lock and without a result. So at most one transaction per key commits, whatever the
  * clocks show. Thread-safe.
  *
- * <p>Every caller competes for the key's <em>common row</em>, which is the only one that a caller without a principal
+ * <p>Every caller competes for the key's <em>common row</em>, which is the only one that the application's own work
  * reads, and the only one of a key that was stored without owners. A user gets a <em>personal row</em> only after another user has committed the common one.
  */
 final class KeyTable {

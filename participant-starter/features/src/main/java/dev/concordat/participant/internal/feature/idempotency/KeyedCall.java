@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Identifies a call with an idempotency key.
  *
- * @param owner null if the caller has no principal, or all users share the key
+ * @param owner null for the application's own work, or if all users share the key
  * @param origin null if the operation has an explicit name
  */
 record KeyedCall(
@@ -33,16 +33,22 @@ record KeyedCall(
 
     /** Returns what is stored with the result, for comparing later calls. */
     StoredResults.Request request() {
-        return new StoredResults.Request(arguments.afterCall(), arguments.fieldNames(), origin, owner);
+        return new StoredResults.Request(arguments.afterCall(), arguments.fieldNames(), origin, owner, owner == null ? true : null);
     }
 
-    /** Whether the row has the result of another user. One without an owner matches every caller. */
+    /** Whether the row has the result of another user. A shared one matches every caller. */
     boolean isOfAnotherUser(KeyTable.Row row) {
         if (owner == null || row.result() == null) {
             return false;
         }
         StoredResults.Request first = StoredResults.request(row.result());
-        return first != null && first.owner() != null && owner.differsFrom(first.owner());
+        if (first != null && first.owner() != null) {
+            return owner.differsFrom(first.owner());
+        }
+        if (first == null || first.shared() == null) {
+            owner.requireMatchOfUnknownOwner();
+        }
+        return false;
     }
 
     /** Rejects this call unless it repeats the one that has the key. */

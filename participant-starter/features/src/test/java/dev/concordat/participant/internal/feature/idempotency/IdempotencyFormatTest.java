@@ -53,7 +53,9 @@ class IdempotencyFormatTest {
         List<String> items;
     }
 
-    IdempotencyFormatTest() throws IOException {}
+    IdempotencyFormatTest() throws IOException {
+        owners.putAll(PropertiesLoaderUtils.loadAllProperties("golden/idempotency-callers.properties"));
+    }
 
     @SuppressWarnings("JavaUtilDate") // Applications pass dates.
     private static Map<String, List<?>> arguments() {
@@ -200,7 +202,7 @@ class IdempotencyFormatTest {
                 List.of("hash"),
                 List.of("Deposit.cents"),
                 new Origin("bank", "com.example.Bank", "pay", "1", "lambda"),
-                null);
+                null, null);
         String stored = golden.getProperty("result");
 
         String withoutSchema =
@@ -213,14 +215,22 @@ class IdempotencyFormatTest {
 
     @Test
     void ownersAreStable() {
-        Map.of("named", new Users.Named("ada"), "unnamed", new Users.Unnamed(new Deposit(5, null)))
+        Map.of("named", new Users.Named("ada"), "unnamed", new Users.Unnamed(new Deposit(5, null)), "guest", new Users.Guest())
                 .forEach((name, user) -> {
-                    var request = new StoredResults.Request(List.of("hash"), null, null, KeyOwner.of(user, ENTITIES));
+                    var request = new StoredResults.Request(List.of("hash"), null, null, KeyOwner.of(user, ENTITIES), null);
                     String stored = owners.getProperty("owner." + name);
 
                     assertThat(results.write(TRANSACTION, null, request)).isEqualTo(stored);
                     assertThat(StoredResults.request(stored)).isEqualTo(request);
                 });
+    }
+
+    @Test
+    void sharedResultIsStable() {
+        var request = new StoredResults.Request(List.of("hash"), null, null, null, true);
+
+        assertThat(results.write(TRANSACTION, null, request)).isEqualTo(owners.getProperty("shared"));
+        assertThat(StoredResults.request(owners.getProperty("shared"))).isEqualTo(request);
     }
 
     @Test

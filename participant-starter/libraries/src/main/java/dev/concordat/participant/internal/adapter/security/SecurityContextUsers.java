@@ -36,8 +36,11 @@ public final class SecurityContextUsers implements Users {
                 .orElseGet(SecurityContextHolder::getContextHolderStrategy)
                 .getContext()
                 .getAuthentication();
-        if (authentication == null || !authentication.isAuthenticated() || trust.isAnonymous(authentication)) {
+        if (authentication == null) {
             return Optional.empty();
+        }
+        if (!authentication.isAuthenticated() || trust.isAnonymous(authentication)) {
+            return Optional.of(new Guest());
         }
         Object principal = authentication.getPrincipal();
         String name = principal == null || hasName(authentication, principal) ? authentication.getName() : null;
