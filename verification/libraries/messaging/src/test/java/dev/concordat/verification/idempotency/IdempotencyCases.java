@@ -83,6 +83,8 @@ import org.springframework.security.core.Authentication;
 import org.springframework.security.core.authority.AuthorityUtils;
 import org.springframework.security.core.context.SecurityContextHolder;
 import org.springframework.security.core.userdetails.User;
+import org.springframework.security.oauth2.jwt.Jwt;
+import org.springframework.security.oauth2.server.resource.authentication.JwtAuthenticationToken;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Transactional;
@@ -822,6 +824,51 @@ abstract class IdempotencyCases {
     void usersMayShareAKey() {
         assertThat(Stream.of("ada", "bob").map(name -> as(user(name), () -> payments.closeDay(key))))
                 .containsExactly("ada", "ada");
+    }
+
+    /** Each token is new. */
+    private static Jwt token(Map<String, Object> claims) {
+        return Jwt.withTokenValue("token")
+                .header("alg", "none")
+                .issuer("https://auth.test")
+                .jti(UUID.randomUUID().toString())
+                .claims(all -> all.putAll(claims))
+                .build();
+    }
+
+    private int payWithToken(Map<String, Object> claims) {
+        return as(new JwtAuthenticationToken(token(claims), List.of()), this::pay)
+                .run();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sub", "client_id", "azp"})
+    void keyBelongsToTheSubjectOrClientOfAToken(String claim) {
+        assertThat(Stream.of("shop", "till", "shop", "till").map(name -> payWithToken(Map.of(claim, name))))
+                .containsExactly(1, 2, 1, 2);
+    }
+
+    @Test
+    void tokenOfTheSameClientWithOtherClaimsNeitherRunsNorRepeats() {
+        payAs("eve");
+        payWithToken(Map.of("azp", "shop", "email", "ada"));
+
+        assertThatThrownBy(() -> payWithToken(Map.of("azp", "shop", "email", "bob")))
+                .hasMessageContaining("Jwt has no name");
+        assertThat(payWithToken(Map.of("azp", "shop", "email", "ada", "scope", "pay")))
+                .isEqualTo(2);
+    }
+
+    @Test
+    void emptyIdentityIsRejected() {
+        record Session(Jwt token, String role) {}
+
+        assertThatThrownBy(() -> payWithToken(Map.of("scope", "pay")))
+                .hasMessageContaining("does not show who the caller is");
+        assertThat(List.of("", new Login(""), new Session(token(Map.of("azp", "shop")), "clerk")))
+                .allSatisfy(principal -> assertThatThrownBy(() -> payAs(principal))
+                        .hasMessageContaining("does not show who the caller is"));
+        assertThat(runs).hasValue(0);
     }
 
     /** A principal whose {@code toString()} differs in each request. */

@@ -33,7 +33,8 @@ record KeyedCall(
 
     /** Returns what is stored with the result, for comparing later calls. */
     StoredResults.Request request() {
-        return new StoredResults.Request(arguments.afterCall(), arguments.fieldNames(), origin, owner, owner == null ? true : null);
+        return new StoredResults.Request(
+                arguments.afterCall(), arguments.fieldNames(), origin, owner, owner == null ? true : null);
     }
 
     /** Whether the row has the result of another user. A shared one matches every caller. */

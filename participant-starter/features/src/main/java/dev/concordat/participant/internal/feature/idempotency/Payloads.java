@@ -32,6 +32,8 @@ import org.w3c.dom.Node;
  */
 final class Payloads {
 
+    static final String JWT = "org.springframework.security.oauth2.jwt.Jwt";
+
     private static final int BLOCK_BYTES = 1 << 20;
 
     private interface Extractor {
@@ -86,7 +88,7 @@ final class Payloads {
             new Rule("org.springframework.beans.factory.BeanFactory", false, (type, value) -> null),
             new Rule("java.security.Principal", false, Payloads::principal),
             new Rule("java.security.Principal", true, getter("getName")),
-            new Rule("org.springframework.security.oauth2.jwt.Jwt", true, getter("getSubject")),
+            new Rule(JWT, true, getter("getSubject")),
             new Rule("tools.jackson.databind.node.NumericNode", false, getter("numberValue")),
             new Rule("com.fasterxml.jackson.databind.node.NumericNode", false, getter("numberValue")),
             new Rule("com.google.common.collect.Multimap", false, getter("asMap")),
@@ -151,6 +153,13 @@ final class Payloads {
         return matches.ignored() ? null : value;
     }
 
+    /** Whether the value stands for a caller. */
+    static boolean isIdentity(Object value) {
+        return value instanceof Principal
+                || MATCHES.get(value.getClass()).rules().stream()
+                        .anyMatch(match -> match.rule().type().equals(JWT));
+    }
+
     private static Extractor getter(String name) {
         return (type, value) -> type.getMethod(name).invoke(value);
     }
@@ -166,7 +175,7 @@ final class Payloads {
     }
 
     /** An application's class that merely implements the interface is compared by its fields. */
-    private static Object principal(Class<?> type, Object value) {
+    private static @Nullable Object principal(Class<?> type, Object value) {
         Class<?> own = value.getClass();
         boolean byName = ValueComparison.isJdkClass(own)
                 || own.isHidden()

@@ -53,6 +53,8 @@ final class ValueGraph {
     private boolean hasReference;
     private boolean hasNewEntity;
     private boolean hasNullContainer;
+    private boolean hasValue;
+    private boolean hasNamelessCaller;
 
     private record Part(@Nullable Field field, Node node) {}
 
@@ -112,6 +114,11 @@ final class ValueGraph {
     /** Whether an entity has no id yet, so that its fields were read. */
     boolean hasNewEntity() {
         return hasNewEntity;
+    }
+
+    /** Whether equal hashes show the same caller. They do not without any value, or with a token that is reduced to an empty name. */
+    boolean identifiesCaller() {
+        return hasValue && !hasNamelessCaller;
     }
 
     /** Whether a getter may yet fill a field with an empty collection. */
@@ -188,6 +195,7 @@ final class ValueGraph {
         hasReference |= reference != null;
         Object payload = reference == null ? Payloads.of(value, firstFormat, uncompared::add) : reference;
         if (payload != value) {
+            hasNamelessCaller |= Payloads.isIdentity(value) && isBlank(payload);
             return node(payload);
         }
         // A callback may differ between attempts, while a lambda inside an argument is part of the request.
@@ -201,11 +209,16 @@ final class ValueGraph {
         String bean = firstFormat ? null : entities.beanName(value);
         String text = bean == null ? SimpleValues.describe(value, firstFormat, uncompared::add) : "@" + bean;
         if (text != null) {
+            hasValue |= !isBlank(value);
             return new Node(null, text);
         }
         Node node = new Node(value, "");
         composites.add(node);
         return node;
+    }
+
+    private static boolean isBlank(@Nullable Object value) {
+        return value == null || (value instanceof String text && text.isBlank());
     }
 
     private void add(Node node, @Nullable Field field, @Nullable Object value) {

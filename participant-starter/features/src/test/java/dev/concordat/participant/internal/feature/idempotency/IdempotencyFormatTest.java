@@ -202,7 +202,8 @@ class IdempotencyFormatTest {
                 List.of("hash"),
                 List.of("Deposit.cents"),
                 new Origin("bank", "com.example.Bank", "pay", "1", "lambda"),
-                null, null);
+                null,
+                null);
         String stored = golden.getProperty("result");
 
         String withoutSchema =
@@ -215,9 +216,16 @@ class IdempotencyFormatTest {
 
     @Test
     void ownersAreStable() {
-        Map.of("named", new Users.Named("ada"), "unnamed", new Users.Unnamed(new Deposit(5, null)), "guest", new Users.Guest())
+        Map.of(
+                        "named",
+                        new Users.Named("ada"),
+                        "unnamed",
+                        new Users.Unnamed(new Deposit(5, null)),
+                        "guest",
+                        new Users.Guest())
                 .forEach((name, user) -> {
-                    var request = new StoredResults.Request(List.of("hash"), null, null, KeyOwner.of(user, ENTITIES), null);
+                    var request =
+                            new StoredResults.Request(List.of("hash"), null, null, KeyOwner.of(user, ENTITIES), null);
                     String stored = owners.getProperty("owner." + name);
 
                     assertThat(results.write(TRANSACTION, null, request)).isEqualTo(stored);

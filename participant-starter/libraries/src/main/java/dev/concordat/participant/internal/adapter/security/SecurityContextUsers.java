@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.adapter.security;
 
 import dev.concordat.participant.internal.feature.idempotency.Users;
 import java.security.Principal;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.springframework.beans.BeanUtils;
@@ -44,9 +45,10 @@ public final class SecurityContextUsers implements Users {
         }
         Object principal = authentication.getPrincipal();
         String name = principal == null || hasName(authentication, principal) ? authentication.getName() : null;
-        return StringUtils.hasLength(name)
-                ? Optional.of(new Named(name))
-                : Optional.ofNullable(principal).map(Unnamed::new);
+        return Optional.of(
+                StringUtils.hasText(name)
+                        ? new Named(name)
+                        : new Unnamed(Objects.requireNonNullElse(principal, authentication)));
     }
 
     /** For any other principal, {@code getName()} returns its {@code toString()}, which may differ in each request. */
