@@ -121,7 +121,7 @@ public @interface GlobalTransactional {
      * The idempotency key, as a SpEL expression over the method's parameters, such as {@code "#request.id"}. Of all
      * calls with one key at most one commits, and a repeated call returns the result of that one. The method must
      * begin its transaction. Keys are stored under {@link #name()}, or else under the method's signature, so set a name
-     * that survives refactoring. With Spring Security, each authenticated user has their own keys.
+     * that survives refactoring. Each user of Spring Security or of the servlet request has their own keys.
      */
     String idempotencyKey() default "";
 

@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.adapter.security.SecurityContextUsers;
 import dev.concordat.participant.internal.coordinator.cluster.Clusters;
 import dev.concordat.participant.internal.feature.idempotency.IdempotentTransactions;
 import dev.concordat.participant.internal.feature.idempotency.KeyDatabase;
+import dev.concordat.participant.internal.feature.idempotency.RequestUsers;
 import dev.concordat.participant.internal.feature.idempotency.Users;
 import dev.concordat.participant.internal.feature.json.ExactJson;
 import dev.concordat.participant.internal.feature.saga.TurnClaims;
@@ -32,6 +33,10 @@ class IdempotencyConfiguration {
             "org.springframework.security.core.context.SecurityContextHolder",
             IdempotencyConfiguration.class.getClassLoader());
 
+    private static final boolean WEB = ClassUtils.isPresent(
+            "org.springframework.web.context.request.RequestContextHolder",
+            IdempotencyConfiguration.class.getClassLoader());
+
     @Bean
     KeyDatabase concordatKeyDatabase(
             ConfigurableListableBeanFactory beans,
@@ -55,10 +60,11 @@ class IdempotencyConfiguration {
             IdempotencyProperties idempotency,
             OnePhaseProperties onePhase,
             Clusters clusters) {
+        Users authenticated = SECURITY ? new SecurityContextUsers(beans) : Users.NONE;
         return new IdempotentTransactions(
                 database,
                 new ExactJson(SingletonSupplier.of(() -> Json.ofApplication(beans))::obtain),
-                SECURITY ? new SecurityContextUsers(beans) : Users.NONE,
+                WEB ? new RequestUsers(authenticated) : authenticated,
                 idempotency.maxWait(),
                 onePhase.onePhaseCommit(),
                 TurnClaims.idleSagas(clusters));

@@ -75,6 +75,7 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.support.GenericMessage;
+import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.security.authentication.AnonymousAuthenticationToken;
@@ -92,6 +93,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.validation.Errors;
 import org.springframework.validation.Validator;
 import org.springframework.web.bind.annotation.RequestHeader;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The behaviour of idempotency keys on every database. */
@@ -824,6 +827,36 @@ abstract class IdempotencyCases {
     void usersMayShareAKey() {
         assertThat(Stream.of("ada", "bob").map(name -> as(user(name), () -> payments.closeDay(key))))
                 .containsExactly("ada", "ada");
+    }
+
+    /** An empty name is a guest's request. */
+    private int payInRequestOf(String name) {
+        MockHttpServletRequest http = new MockHttpServletRequest();
+        http.setUserPrincipal(name.isEmpty() ? null : () -> name);
+        var previous = RequestContextHolder.getRequestAttributes();
+        RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(http));
+        try {
+            return pay().run();
+        } finally {
+            RequestContextHolder.setRequestAttributes(previous);
+        }
+    }
+
+    @Test
+    void keyBelongsToTheUserOfAServletRequest() {
+        assertThat(Stream.of("ada", "bob", "", "ada", "bob", "").map(this::payInRequestOf))
+                .containsExactly(1, 2, 3, 1, 2, 3);
+    }
+
+    @Test
+    void jobAndRequestRepeatEachOtherInAnApplicationWithoutUsers() throws Exception {
+        assertThat(List.of(payInRequestOf(""), payAsJob(), payInRequestOf(""))).containsOnly(1);
+    }
+
+    @Test
+    void springSecuritysUserPrecedesThatOfTheRequest() {
+        assertThat(List.of(as(user("ada"), () -> payInRequestOf("proxy")), payAs("ada")))
+                .containsOnly(1);
     }
 
     /** Each token is new. */

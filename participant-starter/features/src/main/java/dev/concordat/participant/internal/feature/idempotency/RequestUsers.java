@@ -1,0 +1,62 @@
+package dev.concordat.participant.internal.feature.idempotency;
+
+import dev.concordat.participant.internal.support.Supertypes;
+import java.security.Principal;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringUtils;
+import org.springframework.web.context.request.RequestAttributes;
+import org.springframework.web.context.request.RequestContextHolder;
+
+/**
+ * Finds the user in the thread's servlet request, unless a security library has authenticated one. Loaded only with Spring Web.
+ * The request's type is matched by name, because the servlet API is optional. Thread-safe.
+ */
+public final class RequestUsers implements Users {
+
+    private final Users security;
+
+    public RequestUsers(Users security) {
+        this.security = security;
+    }
+
+    @Override
+    public Optional<User> current() {
+        Optional<User> known = security.current();
+        return known.filter(user -> !(user instanceof Guest))
+                .or(RequestUsers::ofRequest)
+                .or(() -> known);
+    }
+
+    private static Optional<User> ofRequest() {
+        RequestAttributes attributes = RequestContextHolder.getRequestAttributes();
+        Object request = attributes == null ? null : attributes.resolveReference(RequestAttributes.REFERENCE_REQUEST);
+        if (request == null) {
+            return Optional.empty();
+        }
+        try {
+            return Supertypes.of(request.getClass())
+                    .filter(type -> type.getName().equals("jakarta.servlet.http.HttpServletRequest"))
+                    .findAny()
+                    .map(type -> userOf(type, request));
+        } catch (IllegalStateException recycled) {
+            // The call outlives the request that started it.
+            return Optional.empty();
+        }
+    }
+
+    private static User userOf(Class<?> type, Object request) {
+        if (get(type, "getUserPrincipal", request) instanceof Principal principal) {
+            return StringUtils.hasText(principal.getName()) ? new Named(principal.getName()) : new Unnamed(principal);
+        }
+        return get(type, "getRemoteUser", request) instanceof String name && !name.isBlank()
+                ? new Named(name)
+                : new Guest();
+    }
+
+    private static @Nullable Object get(Class<?> type, String getter, Object request) {
+        return ReflectionUtils.invokeMethod(ClassUtils.getMethod(type, getter), request);
+    }
+}
