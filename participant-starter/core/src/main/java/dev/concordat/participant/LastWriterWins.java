@@ -1,9 +1,5 @@
 package dev.concordat.participant;
 
-import org.hibernate.Hibernate;
-import org.springframework.transaction.annotation.Transactional;
-
-
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Inherited;

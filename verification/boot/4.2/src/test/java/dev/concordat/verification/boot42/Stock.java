@@ -107,7 +107,8 @@ class Stock implements BindableService {
                 jdbc.sql("update items set name = name || '+'").update();
                 respond(response, "sold");
             }
-            case "deadlock" -> jdbc.sql("do 'begin raise deadlock_detected; end'").update();
+            case "deadlock" ->
+                jdbc.sql("do 'begin raise deadlock_detected; end'").update();
             case "version" ->
                 response.onError(Status.ABORTED
                         .withCause(new OptimisticLockingFailureException("planned"))

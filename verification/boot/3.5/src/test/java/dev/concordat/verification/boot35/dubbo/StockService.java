@@ -68,7 +68,8 @@ public class StockService implements Stock {
                 }));
             }
             case "sell" -> jdbc.sql("update items set name = name || '+'").update();
-            case "deadlock" -> jdbc.sql("do 'begin raise deadlock_detected; end'").update();
+            case "deadlock" ->
+                jdbc.sql("do 'begin raise deadlock_detected; end'").update();
             case "version" -> throw new OptimisticLockingFailureException("planned");
             case "refused" -> jdbc.sql("commit").update();
             case "thrown", "hidden" -> {
