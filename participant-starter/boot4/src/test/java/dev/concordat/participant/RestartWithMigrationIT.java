@@ -40,7 +40,7 @@ import org.springframework.core.io.ClassPathResource;
  * fails a startup that would otherwise hang.
  */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("slow")
+@Tag("campaign")
 @Tag("randomized")
 class RestartWithMigrationIT {
 

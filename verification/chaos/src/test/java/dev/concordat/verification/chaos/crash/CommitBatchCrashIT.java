@@ -17,7 +17,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -27,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The crash matrix of concurrent conversations, whose commits share a request and prepare orders.
  * {@code crash.points} selects points.
  */
-@Tag("slow")
+@Tag("campaign")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("crash")
 class CommitBatchCrashIT {
@@ -47,12 +46,6 @@ class CommitBatchCrashIT {
                         .map(point -> Arguments.of(mode, point)));
     }
 
-    @Test
-    void decidedBatchSurvivesAKillBeforeItsResponse() {
-        callersAndDatabasesAgreeAfterAFailure(FailureMode.KILL, BatchPoint.C7_BATCH_DECIDED_BEFORE_THE_RESPONSE);
-    }
-
-    @Tag("campaign")
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("rows")
     void callersAndDatabasesAgreeAfterAFailure(FailureMode mode, BatchPoint point) {

@@ -27,7 +27,7 @@
  *
  * <p>{@code CommitBatchCrashIT}, also part of that suite, kills and throws while the commits of concurrent
  * conversations share a request: at the leader after a shared prepare order and after the decisions, and at a service
- * before and after it executes that order. CI runs one of these cases.
+ * before and after it executes that order.
  *
  * <p>{@code SnapshotCrashIT}, only in that suite, kills a follower and cuts its power at each step of installing a
  * snapshot.

@@ -24,7 +24,7 @@ import org.springframework.scheduling.aspectj.AnnotationAsyncExecutionAspect;
 import org.springframework.util.function.ThrowingConsumer;
 
 /** Tests the libraries whose threads get the context only if the application arranges it. */
-@Tag("slow")
+@Tag("campaign")
 class ThreadLibrariesIT extends ShopFixture {
 
     @Test

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
-@Tag("slow")
+@Tag("campaign")
 class MariaDbOutboxIT extends OutboxCases {
 
     private static final Database DATABASE = MySqlServer.shared().createDatabase();

@@ -33,7 +33,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.messaging.support.MessageBuilder;
 
 /** Sends through Spring Cloud Stream, and restarts the service before its messages are published. */
-@Tag("slow")
+@Tag("campaign")
 @ExtendWith(OutputCaptureExtension.class)
 class StreamBridgeIT {
 
@@ -51,13 +51,11 @@ class StreamBridgeIT {
     }
 
     @Test
-    @Tag("campaign")
     void transactionalKafkaBindingsParticipate(CapturedOutput output) {
         assertKafkaBindingsParticipate(output, "kafka.binder.transaction.transaction-id-prefix=stream-");
     }
 
     @Test
-    @Tag("campaign")
     void binderWithItsOwnEnvironmentParticipates(CapturedOutput output) {
         assertKafkaBindingsParticipate(output, "binders.kafka.environment.spring.kafka.client-id=own");
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs every {@link Scenario} on each setup, and checks all connections of the pool after each. */
-@Tag("slow")
+@Tag("campaign")
 class PoolMatrixIT {
 
     /** Each pool once. Together they have both databases in both commit modes, and each proxy on both databases. */
@@ -45,7 +45,6 @@ class PoolMatrixIT {
         runAllScenarios(setup);
     }
 
-    @Tag("campaign")
     @ParameterizedTest
     @MethodSource
     void remainingSetups(PoolSetup setup) throws SQLException {

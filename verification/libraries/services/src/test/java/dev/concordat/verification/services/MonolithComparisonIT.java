@@ -25,7 +25,7 @@ import org.junit.jupiter.api.TestFactory;
  * Runs the first {@code 2 * test.factor} fixed suites, or {@code scripts.services} suites from {@code scripts.seed} on.
  * Each has {@code scripts.count} scripts.
  */
-@Tag("slow")
+@Tag("campaign")
 class MonolithComparisonIT {
 
     private static final int MAX_FAILURES = 3;

@@ -48,7 +48,7 @@
  * how those differ.
  *
  * <p>{@code MonolithControlIT} shows that each kind of difference is found without a global transaction. {@code .ci/release services}
- * runs 25 scripts on each of seven services, which cover all pools, libraries and both databases. CI runs two of them. A failure prints a shrunk script and the
+ * runs 25 scripts on each of seven services, which cover all pools, libraries and both databases. Without options, the test runs two of them. A failure prints a shrunk script and the
  * options that replay it. This runs 2,000 scripts, from a random seed or from {@code -Dscripts.seed}:
  *
  * <pre>

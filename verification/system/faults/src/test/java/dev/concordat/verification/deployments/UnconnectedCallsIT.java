@@ -64,7 +64,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.client.ResourceAccessException;
 
 /** Tests transactions in which a call gets no connection, and is then retried or given up. */
-@Tag("slow")
+@Tag("campaign")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UnconnectedCallsIT {
 

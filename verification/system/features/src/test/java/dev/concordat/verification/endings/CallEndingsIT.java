@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Combines the ways in which a handler ends with error pages, filters, a proxy and each kind of caller, and checks one rule: the
  * callee's row exists exactly if the caller received a success and the transaction committed.
  */
-@Tag("slow")
+@Tag("campaign")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CallEndingsIT {
 
@@ -70,7 +70,6 @@ class CallEndingsIT {
     }
 
     @Test
-    @Tag("campaign")
     void ruleHoldsForEveryCombination() throws Exception {
         assertThat(violations(boot3, boot4, each -> true)).isEmpty();
         assertThat(violations(boot4, boot3, each -> true)).isEmpty();

@@ -17,7 +17,7 @@ import java.util.stream.LongStream;
 /** A service, and an endless series of scripts for it. */
 public record ScriptSuite(long seed, Service service) {
 
-    /** The suites that run without a seed. CI runs the first two. */
+    /** The suites that run without a seed. Without options, only the first two run. */
     public static List<ScriptSuite> fixed() {
         return LongStream.range(0, 7).mapToObj(ScriptSuite::of).toList();
     }
