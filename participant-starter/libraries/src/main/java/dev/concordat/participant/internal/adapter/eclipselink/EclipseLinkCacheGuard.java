@@ -41,7 +41,7 @@ public final class EclipseLinkCacheGuard implements BeanPostProcessor {
 
         private synchronized void listen(EntityManager entities) {
             if (!listening) {
-                EntityWrites.register(property(entities, "databaseSession"));
+                EclipseLinkWrites.register(property(entities, "databaseSession"));
             }
             listening = true;
         }

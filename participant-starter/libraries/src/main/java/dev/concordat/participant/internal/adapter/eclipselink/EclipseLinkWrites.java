@@ -13,15 +13,15 @@ import org.springframework.beans.BeanWrapper;
 import org.springframework.transaction.IllegalTransactionStateException;
 
 /** Handles the writes of the entities that are in the shared cache, or whose last writer wins. */
-final class EntityWrites {
+final class EclipseLinkWrites {
 
-    private EntityWrites() {}
+    private EclipseLinkWrites() {}
 
     /** The listener costs reflection for each query, so only a session with such entities gets it. */
     static void register(Object session) {
         if (((Map<?, ?>) property(session, "descriptors"))
                 .values().stream().anyMatch(each -> EclipseLinkCacheGuard.isShared(each) || lastWriterWins(each))) {
-            QueryListener.register(session, EntityWrites::beforeWrite);
+            QueryListener.register(session, EclipseLinkWrites::beforeWrite);
         }
     }
 
