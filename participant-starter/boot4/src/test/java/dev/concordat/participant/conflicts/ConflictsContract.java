@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Propagation;
@@ -35,6 +36,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.web.client.HttpClientErrorException;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestClientResponseException;
 import org.springframework.web.reactive.function.client.WebClient;
@@ -124,6 +126,24 @@ abstract class ConflictsContract {
 
         assertThat(thrown).hasMessage("payment failed");
         assertThat(TransientFailures.isTransient(thrown)).isTrue();
+    }
+
+    @Test
+    void readOfAPlainRequestDuringAnUndecidedWriteCountsUntilItsEnd() {
+        Runnable read = () -> jdbc.queryForList("select sold from seat where id = 3");
+        Runnable write = () -> jdbc.update("update seat set sold = 0 where id = 3");
+        Runnable sale = () -> service.execute(SELL + 3);
+        Runnable writeBack = () -> Stream.of(read, sale, write).forEach(Runnable::run);
+        Runnable plainRequests = () -> {
+            assertThatThrownBy(() -> call("throwing", 409, writeBack))
+                    .isInstanceOf(HttpClientErrorException.Conflict.class);
+            Stream.of(read, sale, write).forEach(this::call);
+        };
+
+        run(GlobalTransactionOptions.DEFAULTS, () -> {
+            call(() -> jdbc.update(SELL + 2));
+            GlobalTransactionContext.outside(plainRequests).run();
+        });
     }
 
     @ParameterizedTest

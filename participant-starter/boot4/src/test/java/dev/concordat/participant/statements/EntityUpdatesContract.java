@@ -220,7 +220,8 @@ abstract class EntityUpdatesContract {
                 "product set description = null",
                 "product set label = '{\"text\": \"old\"}'",
                 "product set grams = 5000",
-                "book set pages = 5"
+                "book set pages = 5",
+                "book_review set stars = 5"
             })
     void updateConflictsWithAChangeThatCommitsWhileItWaits(String change) throws Exception {
         try (Connection first = Objects.requireNonNull(other.getDataSource()).getConnection();
@@ -294,11 +295,8 @@ abstract class EntityUpdatesContract {
         }
     }
 
-    /** Hibernate reads it through a union, so the starter must already know that global transactions write the table. */
     @Test
-    void inheritedColumnInATablePerClassConflicts() throws Exception {
-        call(() -> entities.find(Vehicle.class, 0).trips = 5);
-
+    void inheritedColumnInATablePerClassConflicts() {
         assertConflicts(() -> {
             entities.find(Vehicle.class, 0).trips++;
             other.update("update bicycle set trips = 1");

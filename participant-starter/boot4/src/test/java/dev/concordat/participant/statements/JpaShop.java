@@ -69,6 +69,7 @@ final class JpaShop implements Shop, AutoCloseable {
                 Article.class.getName(), VersionedArticle.class.getName(), OverwrittenArticle.class.getName()));
         jpa.setJpaPropertyMap(Map.of(
                 "hibernate.cache.use_second_level_cache", "false",
+                "hibernate.jdbc.batch_size", "10",
                 "eclipselink.weaving", "false",
                 "eclipselink.cache.shared.default", Boolean.toString(sharedCache)));
         factory = Objects.requireNonNull(((LocalContainerEntityManagerFactoryBean) initializer.apply(jpa)).getObject());

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.concordat.participant.internal.jdbc.PooledService;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.PlainRequest;
 import dev.concordat.participant.internal.transaction.context.TccCalls;
 import dev.concordat.participant.statements.StatementsService.Caller;
 import dev.concordat.participant.testapp.TestRules;
@@ -18,6 +19,8 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.apache.ibatis.session.ExecutorType;
+import org.apache.ibatis.session.SqlSessionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,6 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.mybatis.spring.SqlSessionTemplate;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -78,6 +83,7 @@ abstract class LostUpdatesContract {
         this.race = new Race(service);
         other.execute(
                 "create table article (id int primary key, available int not null, version int not null default 1)");
+        other.execute("create table review (article int, text varchar(9), primary key (article, text))");
         for (Library library : Library.values()) {
             shops.put(library, shop(library, service.dataSource("main"), service::initialize));
             controls.put(library, shop(library, service.mainPool, LostUpdatesContract::initializeWithoutStarter));
@@ -103,6 +109,7 @@ abstract class LostUpdatesContract {
 
     @BeforeEach
     void restock() {
+        other.update("delete from review");
         other.update("delete from article");
         other.update("insert into article (id, available) values (1, 10)");
     }
@@ -225,6 +232,48 @@ abstract class LostUpdatesContract {
     }
 
     @ParameterizedTest
+    @EnumSource(names = {"JDBC_TEMPLATE", "SPRING_DATA_JDBC", "MYBATIS", "JOOQ"})
+    void writeBackOfAPlainRequestWithoutATransactionIsRefused(Library library) throws Exception {
+        Shop shop = shop(library);
+        assertRefused(race.commitDuringWait(
+                firstCall(shop, LostUpdatesContract::writeBack), () -> inPlainRequest(() -> writeBack(shop))));
+
+        Runnable commit = firstCall(shop, LostUpdatesContract::writeBack);
+        assertRefused(Optional.ofNullable(catchThrowable(() -> inPlainRequest(() -> {
+            Shop.Sale sale = shop.read();
+            Race.elsewhere(commit::run);
+            sale.sell();
+        }))));
+
+        inPlainRequest(() -> writeBack(shop));
+        assertThat(available()).containsExactly(7);
+    }
+
+    static void inPlainRequest(Runnable work) {
+        try (BranchScope.Binding request = PlainRequest.begin()) {
+            work.run();
+        }
+    }
+
+    /** Spring Data JDBC deletes all lines of an aggregate, and inserts those that it has read. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void saveOfAnAggregateKeepsTheLineThatAnotherHasAdded(int lines) throws Exception {
+        SpringDataShop shop = (SpringDataShop) shop(Library.SPRING_DATA_JDBC);
+        for (int line = 0; line < lines; line++) {
+            run(Role.CALLED_SERVICE, shop, any -> shop.addReview("old"));
+        }
+        StatementsService.Work second = () -> run(Role.CALLED_SERVICE, shop, any -> shop.addReview("second"));
+
+        assertRefused(race.commitDuringWait(firstCall(shop, any -> shop.addReview("first")), second));
+
+        second.run();
+        assertThat(other.queryForList("select text from review", String.class))
+                .hasSize(lines + 2)
+                .contains("first", "second");
+    }
+
+    @ParameterizedTest
     @EnumSource
     void deleteOfARowThatLooksUnsoldIsRefused(Library library) throws Exception {
         Consumer<Shop> withdraw = shop -> {
@@ -312,6 +361,20 @@ abstract class LostUpdatesContract {
                 .isEmpty();
 
         assertThat(available()).containsExactly(3);
+    }
+
+    @Test
+    void batchThatMyBatisSendsAtTheCommitIsRefused() throws Exception {
+        SqlSessionFactory sessions = SqlShops.WithMyBatis.session(service.dataSource("main"), SqlShops.Mapper.class)
+                .getSqlSessionFactory();
+        Shop shop = new SqlShops.WithMyBatis(
+                new SqlSessionTemplate(sessions, ExecutorType.BATCH).getMapper(SqlShops.Mapper.class), service.local);
+
+        assertRefused(race.commitDuringWait(
+                firstCall(shop, LostUpdatesContract::writeBack),
+                () -> run(Role.CALLED_SERVICE, shop, LostUpdatesContract::writeBack)));
+
+        assertThat(available()).containsExactly(9);
     }
 
     @Test

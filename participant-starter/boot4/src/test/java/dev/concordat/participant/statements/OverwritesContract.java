@@ -2,7 +2,9 @@ package dev.concordat.participant.statements;
 
 import static dev.concordat.participant.statements.Race.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.concordat.participant.internal.transaction.context.BranchScope;
@@ -12,6 +14,7 @@ import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.context.TransactionRules;
 import dev.concordat.participant.statements.StatementsService.Caller;
 import dev.concordat.participant.testapp.TestRules;
+import dev.concordat.verification.support.MySqlServer;
 import java.io.StringReader;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -138,6 +141,7 @@ abstract class OverwritesContract {
             select * from part                                                          | update part set amount = 5 where id = 2; update part set amount = 5 where id = 1
             select * from part where id = 1                                             | insert into part_use values (8, 2); update part set amount = 5 where id = 1
             select * from part where id = 1                                             | insert into part_sale values (2); update part set amount = 5 where id = 1
+            select * from part where id = 1                                             | update part set amount = 5, state = 'paid' where id = 1 and state = 'new'
             select * from plain_part where id = 1                                       | update plain_part set amount = 5 where id = 1
             """)
     void writeIsRefusedIfTheRowHasChangedSinceItsRead(String read, String write) {
@@ -175,6 +179,18 @@ abstract class OverwritesContract {
         call(() -> run(read + "; " + SALE + "; " + write));
     }
 
+    @Test
+    void writeAfterAReadWithoutItsKeyIsRefusedIfTheRowHasChangedSince() throws Exception {
+        String read = "select amount from spare where code = 7; ";
+        String write = "update spare set amount = 5 where id = 1";
+        other.execute("create table spare (id int primary key, code int, amount int)");
+        call(() -> run("insert into spare values (1, 7, 0); update spare set amount = 10 where id = 1"));
+
+        assertRefused(failureOf(() -> run(read + "!update spare set amount = 9 where id = 1; " + write)));
+
+        call(() -> run(read + write));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -183,6 +199,8 @@ abstract class OverwritesContract {
                 "select * from part where code = 'b'; update part set amount = 5 where code = 'a'",
                 "select state from part where id = 1; " + WRITE,
                 READ + "; update part set state = 'sold', seen = now() where id = 1",
+                READ + "; update part set state = 'sold', seen = now() where id = 1 and state = 'new'",
+                "select exists (select * from part where id = 1); " + WRITE,
                 READ + "; update part set amount = amount - 1, state = 'mine' where id = 1",
                 READ + "; " + READ + " for update; " + WRITE,
                 READ + "; update part set amount = 5 where id = 1 and amount = 10",
@@ -193,6 +211,157 @@ abstract class OverwritesContract {
         assertThat(duringUndecided(
                         "update part set amount = 9, seen = now(), state = state where id = 1", () -> run(script)))
                 .isEmpty();
+    }
+
+    private String upsert(String amount) {
+        return "insert into part (id, amount) values (?, ?) "
+                + (service.postgres
+                        ? "on conflict (id) do update set amount = " + amount.formatted("excluded.amount")
+                        : "on duplicate key update amount = " + amount.formatted("values(amount)"));
+    }
+
+    @Test
+    void upsertIsRefusedUnlessItComputesItsValue() throws Exception {
+        assertRefused(failureOf(() -> {
+            run(READ + "; !" + SALE);
+            jdbc.update(upsert("%s"), 1, 5);
+        }));
+
+        assertThat(duringUndecided(SALE, () -> {
+                    run(READ);
+                    jdbc.update(upsert("part.amount + %s"), 1, 5);
+                    jdbc.update(upsert("%s"), 3, 30);
+                }))
+                .isEmpty();
+        assertThat(amounts()).containsExactly(13, 20, 30);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            1 | !insert into part_use values (8, 1)
+            2 | !insert into part_use values (8, 2)
+            1 | !insert into part_use values (8, 1); update part set state = 'x' where id = 1
+            """)
+    void deleteOfARowThatWasAddedSinceTheReadIsRefused(int part, String steps) {
+        String rows = " from part_use where part = " + part;
+
+        assertRefused(failureOf(() -> run("select *" + rows + "; " + steps + "; delete" + rows)));
+    }
+
+    @Test
+    void deleteOfRowsThatAreReplacedDuringItsWaitIsRefused() throws Exception {
+        StatementsService.Caller first = service.new Caller();
+        first.call(() -> run("delete from part_use where part = 1; insert into part_use values (7, 1), (8, 1)"));
+
+        assertRefused(race.commitDuringWait(
+                first::commitAlone,
+                () -> call(() -> run("select * from part_use where part = 1; delete from part_use where part = 1"))));
+    }
+
+    @Test
+    void changeOfOneOfSeveralEqualValuesIsRefused() {
+        other.update("update part set amount = 10");
+
+        assertRefused(failureOf(() ->
+                run("select * from part where state = 'new'; !" + SALE + "; delete from part where state = 'new'")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "select * from part_use where part = 1 limit 1",
+                "select * from part_use where part = 1 and id < 8",
+                "select distinct part from part_use where part = 1",
+                "select count(*) from part_use where part = 1",
+                "select * from part_use where part = 1; insert into part_use values (10, 1)",
+                "select * from part_use where part = 1; update part_use set part = 1 where id = 9"
+            })
+    void singleCallerDeletesRowsThatItHasNotRead(String script) throws Exception {
+        other.update("insert into part_use values (8, 1), (9, 2)");
+
+        callAt(TransactionDefinition.ISOLATION_READ_COMMITTED, script + "; delete from part_use where part = 1");
+
+        assertThat(other.queryForList("select * from part_use where part = 1")).isEmpty();
+    }
+
+    @Test
+    void resultThatTheDriverTruncatesIsNoCount() throws Exception {
+        JdbcTemplate limited = service.jdbc("main");
+        limited.setMaxRows(1);
+
+        call(() -> {
+            limited.queryForList("select * from tally");
+            assertThat(jdbc.update("delete from tally")).isEqualTo(3);
+        });
+    }
+
+    private void callAt(int isolation, String script) throws Exception {
+        TransactionTemplate local =
+                new TransactionTemplate(Objects.requireNonNull(service.local.getTransactionManager()));
+        local.setIsolationLevel(isolation);
+        service.call(TestRules.CONVERSATION, () -> local.executeWithoutResult(status -> run(script)));
+    }
+
+    @Test
+    void ownTriggerDoesNotHideAChangeDuringTheWait() throws Exception {
+        StatementsService.Caller first = service.new Caller();
+        first.call(() -> run(SALE));
+
+        assertRefused(race.commitDuringWait(
+                first::commitAlone,
+                () -> callAt(
+                        TransactionDefinition.ISOLATION_READ_COMMITTED,
+                        READ + "; insert into part_sale values (2); " + WRITE)));
+    }
+
+    /** MySQL and MariaDB do not show such a user that the table has a trigger. */
+    @Test
+    void triggerIsNoConflictForAUserWhoMayOnlyWriteRows() throws Exception {
+        assumeFalse(service.postgres);
+        String schema = Objects.requireNonNull(service.schemas.get("main")).name();
+        MySqlServer.shared()
+                .execute("grant select, insert, update on " + schema + ".* to "
+                        + Objects.requireNonNull(service.schemas.get("clerk")).user());
+        call(() -> run(SALE));
+        service.route = "clerk";
+        JdbcTemplate clerk = service.jdbc("routing");
+        TransactionTemplate local = service.local("routing");
+        local.setIsolationLevel(TransactionDefinition.ISOLATION_READ_COMMITTED);
+
+        local.executeWithoutResult(status -> {
+            clerk.queryForList("select * from " + schema + ".part where id = 1");
+            clerk.update("insert into " + schema + ".part_sale values (1)");
+            clerk.update("update " + schema + ".part set amount = 5 where id = 1");
+        });
+
+        assertThat(amounts()).containsExactly(5, 20);
+    }
+
+    @Test
+    void plainRequestOverwritesItsOwnChangesAndATimeOfAnotherTransaction() throws Exception {
+        service.new Caller().call(() -> run("update part set amount = 1 where id = 2"));
+
+        LostUpdatesContract.inPlainRequest(() -> {
+            run(READ + "; " + SALE + "; " + WRITE);
+            run(READ);
+            inLocalTransaction(() -> run("insert into part_sale values (1)"));
+            run(WRITE);
+            run(READ);
+            assertThatCode(() -> call(() -> Race.elsewhere(() -> run(SALE)))).doesNotThrowAnyException();
+            run(WRITE);
+            run(READ + "; !update part set seen = now() where id = 1; update part set seen = now() where id = 1");
+        });
+
+        assertThat(amounts()).containsExactly(5, 20);
+    }
+
+    @Test
+    void plainRequestRunsAsWithoutTheStarterWhileNothingIsUndecided() throws Exception {
+        call(() -> run(SALE));
+
+        LostUpdatesContract.inPlainRequest(() -> run(READ + "; !" + SALE + "; " + WRITE));
+
+        assertThat(amounts()).containsExactly(5, 20);
     }
 
     @Test
@@ -313,10 +482,7 @@ abstract class OverwritesContract {
         for (int isolation :
                 List.of(TransactionDefinition.ISOLATION_DEFAULT, TransactionDefinition.ISOLATION_READ_COMMITTED)) {
             createRows();
-            TransactionTemplate local =
-                    new TransactionTemplate(Objects.requireNonNull(service.local.getTransactionManager()));
-            local.setIsolationLevel(isolation);
-            service.call(TestRules.CONVERSATION, () -> local.executeWithoutResult(status -> run(script)));
+            callAt(isolation, script);
 
             assertThat(amounts()).containsExactly(5, 20);
         }
@@ -363,6 +529,26 @@ abstract class OverwritesContract {
             service.route = "second";
             routed.update(WRITE);
         });
+
+        assertThat(service.plain("second").update("delete from part where amount = 5"))
+                .isOne();
+    }
+
+    @Test
+    void rowOfATenantThatAWrapperChoosesIsNoConflict() throws Exception {
+        JdbcTemplate switching = service.jdbc("switching");
+        Runnable copy = () -> {
+            service.route = "main";
+            switching.queryForList(READ);
+            service.route = "second";
+            switching.update(WRITE);
+        };
+        service.plain("second").update("insert into part (id, amount) values (1, 77)");
+
+        service.call(TestRules.CONVERSATION, copy::run);
+        service.plain("second").update("update part set amount = 77");
+        service.new Caller().call(() -> run("update part set amount = 1 where id = 2"));
+        LostUpdatesContract.inPlainRequest(copy);
 
         assertThat(service.plain("second").update("delete from part where amount = 5"))
                 .isOne();

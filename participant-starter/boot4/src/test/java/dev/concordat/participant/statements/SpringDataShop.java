@@ -1,6 +1,7 @@
 package dev.concordat.participant.statements;
 
 import java.util.Objects;
+import java.util.Set;
 import javax.sql.DataSource;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.ComponentScan;
@@ -11,6 +12,7 @@ import org.springframework.data.jdbc.repository.config.AbstractJdbcConfiguration
 import org.springframework.data.jdbc.repository.config.EnableJdbcRepositories;
 import org.springframework.data.jdbc.repository.query.Modifying;
 import org.springframework.data.jdbc.repository.query.Query;
+import org.springframework.data.relational.core.mapping.MappedCollection;
 import org.springframework.data.relational.core.mapping.Table;
 import org.springframework.data.relational.core.sql.LockMode;
 import org.springframework.data.relational.repository.Lock;
@@ -25,6 +27,7 @@ final class SpringDataShop implements Shop, AutoCloseable {
     private final TransactionTemplate local;
     private final Articles articles;
     private final VersionedArticles versioned;
+    private final ReviewedArticles reviewed;
 
     @Table("article")
     record Article(@Id int id, int available) {}
@@ -32,6 +35,17 @@ final class SpringDataShop implements Shop, AutoCloseable {
     @Table("article")
     record VersionedArticle(
             @Id int id, int available, @Version int version) {}
+
+    @Table("article")
+    record ReviewedArticle(
+            @Id int id,
+            int available,
+            @MappedCollection(idColumn = "article") Set<Review> reviews) {}
+
+    @Table("review")
+    record Review(String text) {}
+
+    interface ReviewedArticles extends CrudRepository<ReviewedArticle, Integer> {}
 
     interface Articles extends CrudRepository<Article, Integer> {
         @Lock(LockMode.PESSIMISTIC_WRITE)
@@ -49,7 +63,7 @@ final class SpringDataShop implements Shop, AutoCloseable {
             includeFilters =
                     @ComponentScan.Filter(
                             type = FilterType.ASSIGNABLE_TYPE,
-                            classes = {Articles.class, VersionedArticles.class}))
+                            classes = {Articles.class, VersionedArticles.class, ReviewedArticles.class}))
     static class Repositories extends AbstractJdbcConfiguration {}
 
     SpringDataShop(DataSource source, TransactionTemplate local) {
@@ -61,6 +75,13 @@ final class SpringDataShop implements Shop, AutoCloseable {
         context.refresh();
         articles = context.getBean(Articles.class);
         versioned = context.getBean(VersionedArticles.class);
+        reviewed = context.getBean(ReviewedArticles.class);
+    }
+
+    void addReview(String text) {
+        ReviewedArticle article = reviewed.findById(1).orElseThrow();
+        article.reviews().add(new Review(text));
+        reviewed.save(article);
     }
 
     @Override

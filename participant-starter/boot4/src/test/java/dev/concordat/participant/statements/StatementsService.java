@@ -68,7 +68,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * A running service . Each of its schemas has a table {@code item}. Its DataSource
- * beans are {@code main}, {@code manual} without auto-commit, {@code routing}, and {@code opaque}, which routes unobserved.
+ * beans are {@code main}, {@code manual} without auto-commit, {@code routing}, and {@code opaque} and {@code switching}, which choose a pool or schema unobserved.
  * See {@link #isolatedPools} for the others.
  */
 final class StatementsService implements AutoCloseable {
@@ -209,6 +209,7 @@ final class StatementsService implements AutoCloseable {
                                     name, DataSource.class, () -> pool, bean -> bean.setDependsOn("main")));
                     beans.registerBean("routing", DataSource.class, this::routing);
                     beans.registerBean("opaque", DataSource.class, this::opaque);
+                    beans.registerBean("switching", DataSource.class, this::switching);
                 })
                 .run(
                         "--spring.main.banner-mode=off",
@@ -268,6 +269,22 @@ final class StatementsService implements AutoCloseable {
             @Override
             public Connection getConnection() throws SQLException {
                 return route.equals("hidden") ? hidden.getConnection() : super.getConnection();
+            }
+        };
+    }
+
+    private DataSource switching() {
+        return new DelegatingDataSource(pool("main")) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection connection = super.getConnection();
+                if (postgres) {
+                    connection.setSchema(route.equals("main") ? "public" : route);
+                } else {
+                    connection.setCatalog(
+                            Objects.requireNonNull(schemas.get(route)).name());
+                }
+                return connection;
             }
         };
     }

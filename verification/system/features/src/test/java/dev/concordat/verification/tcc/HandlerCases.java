@@ -2,6 +2,7 @@ package dev.concordat.verification.tcc;
 
 import static dev.concordat.verification.tcc.EntityCases.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionTemplate;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.http.MediaType;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -60,6 +62,12 @@ abstract class HandlerCases {
         @TccBranch(name = "order", cancel = "putBack", external = true)
         @Transactional("transactionManager")
         public void order(String item) {}
+
+        @TccBranch(name = "count", cancel = "putBack")
+        @Transactional("transactionManager")
+        public void count(String item) {
+            handle(item, "counted");
+        }
 
         void ship(String item) {
             handle(item, "shipped");
@@ -152,6 +160,36 @@ abstract class HandlerCases {
 
         awaitRecord(id, "state = 'confirmed'");
         assertThat(effects("resolved")).isEmpty();
+    }
+
+    @Test
+    void tryThatWouldLoseAnUpdateIsRefused() {
+        stock.beforeHandler("tried", writeBackDuringAnotherWrite("try"));
+
+        assertThatThrownBy(() -> committing(() -> stock.count("tried")))
+                .isInstanceOf(ConcurrencyFailureException.class);
+
+        assertThat(effects("try")).containsExactly("other");
+    }
+
+    @Test
+    void handlerThatWouldLoseAnUpdateIsRepeated() {
+        stock.beforeHandler("repeated", writeBackDuringAnotherWrite("handler"));
+
+        committing(() -> stock.take("repeated"));
+
+        awaitEffects("repeated", "shipped");
+        assertThat(effects("handler")).containsExactly("other own");
+    }
+
+    private Runnable writeBackDuringAnotherWrite(String item) {
+        JdbcTemplate jdbc = service.getBean(JdbcTemplate.class);
+        admin.update("insert into handled values (?, 'new')", item);
+        return () -> {
+            String read = jdbc.queryForObject("select effect from handled where item = ?", String.class, item);
+            admin.update("update handled set effect = 'other' where item = ?", item);
+            jdbc.update("update handled set effect = ? where item = ?", read + " own", item);
+        };
     }
 
     /** The records are in the format of the first release with TCC. */

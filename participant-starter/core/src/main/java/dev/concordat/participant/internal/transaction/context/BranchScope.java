@@ -245,6 +245,7 @@ public final class BranchScope {
 
     /** Binds this scope to the current thread. Closing the result restores the previous binding. */
     public Binding bind() {
+        PlainRequest.onGlobalTransaction();
         return ThreadBinding.push(this, null);
     }
 

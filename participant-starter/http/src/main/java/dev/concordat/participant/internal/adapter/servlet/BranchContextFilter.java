@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.branch.LocalWork;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ErrorHandling;
+import dev.concordat.participant.internal.transaction.context.PlainRequest;
 import dev.concordat.participant.internal.transaction.context.ServedDuringShutdown;
 import dev.concordat.participant.internal.transaction.context.Signatures;
 import dev.concordat.participant.internal.transaction.incoming.CallRejectedException;
@@ -94,6 +95,10 @@ public final class BranchContextFilter implements Filter {
             throws ServletException, IOException {
         if (request instanceof HttpServletRequest http && isInTransaction(http) && !isGrpc(http)) {
             dispatch(http, (HttpServletResponse) response, chain);
+        } else if (request instanceof HttpServletRequest http && !SAFE_METHODS.contains(http.getMethod())) {
+            try (BranchScope.Binding plain = PlainRequest.begin()) {
+                chain.doFilter(request, response);
+            }
         } else {
             chain.doFilter(request, response);
         }

@@ -81,6 +81,11 @@ public final class PreparedBranches {
         return writes.get(transaction).flatMap(gidCache::get).isPresent();
     }
 
+    /** Whether this instance has prepared any branch here that it has not finished. */
+    public boolean hasUnfinished() {
+        return gidCache.anyKeyMatches(key -> true);
+    }
+
     /** Returns the gids of the unfinished branches that this instance has prepared. */
     public ExpiringCache<BranchKey, String> gidCache() {
         return gidCache;

@@ -36,7 +36,7 @@ public final class BranchEnlistment {
     private final UndecidedWork undecidedWork;
     private final Dialects dialects = new Dialects();
     private final ReadConflicts readConflicts = new ReadConflicts(dialects);
-    private LostUpdateGuard lostUpdates = new LostUpdateGuard();
+    private LostUpdateGuard lostUpdates;
     private @Nullable DataSourceDecorator decorator;
     private boolean beginsHeld = true;
     private Set<String> declaredSettings = Set.of();
@@ -56,6 +56,7 @@ public final class BranchEnlistment {
         this.databases = databases;
         this.callbacks = callbacks;
         this.undecidedWork = new UndecidedWork(this.settings, databases);
+        this.lostUpdates = new LostUpdateGuard(undecidedWork::existsForAny);
     }
 
     /** Returns an enlistment whose local transactions join a held transaction, but never begin one. */

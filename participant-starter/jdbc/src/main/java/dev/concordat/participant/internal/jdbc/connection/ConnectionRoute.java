@@ -74,6 +74,15 @@ final class ConnectionRoute {
                 || (profile != null && !profile.settings().isEmpty());
     }
 
+    /** Identifies the tenant that the DataSource has chosen. Returns null if that would need a query. */
+    @Nullable
+    String tenant() {
+        if (poolProfiles != null) {
+            return "";
+        }
+        return profile == null ? null : profile.withoutIsolation().toString();
+    }
+
     /** Records that SQL has changed these variables. */
     void recordVariables(Set<String> names) {
         if (names.contains(SessionVariables.SCHEMA)) {

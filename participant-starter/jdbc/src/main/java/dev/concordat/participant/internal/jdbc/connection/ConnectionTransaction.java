@@ -42,7 +42,9 @@ final class ConnectionTransaction {
         this.unenlisted = unenlisted;
         this.opener = new BranchOpener(enlistment, target);
         this.lostUpdates = new ConnectionGuard(
-                enlistment.lostUpdates(), enlistment.dialects(), new GuardedSession(guard, this::state));
+                enlistment.lostUpdates(),
+                enlistment.dialects(),
+                new GuardedSession(guard, target.route(), this::state));
     }
 
     ConnectionGuard lostUpdates() {

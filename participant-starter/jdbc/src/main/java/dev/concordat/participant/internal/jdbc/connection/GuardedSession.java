@@ -10,7 +10,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Shows the guard against lost updates where a connection's statements run. */
-record GuardedSession(SessionGuard session, Supplier<ConnectionState> state) implements ConnectionGuard.Session {
+record GuardedSession(SessionGuard session, ConnectionRoute route, Supplier<ConnectionState> state)
+        implements ConnectionGuard.Session {
 
     @Override
     public Connection connection() {
@@ -26,6 +27,11 @@ record GuardedSession(SessionGuard session, Supplier<ConnectionState> state) imp
     @Override
     public boolean isIndependent() {
         return state.get() instanceof ConnectionState.Independent;
+    }
+
+    @Override
+    public @Nullable String tenant() {
+        return route.tenant();
     }
 
     @Override

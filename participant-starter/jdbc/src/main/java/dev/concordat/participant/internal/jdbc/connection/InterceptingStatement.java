@@ -245,7 +245,7 @@ final class InterceptingStatement implements InvocationHandler {
     }
 
     private @Nullable Object wrapResult(@Nullable Object result) throws SQLException {
-        return wrapIfUpdatable(result instanceof ResultSet rows ? lostUpdates.observe(rows) : result);
+        return wrapIfUpdatable(result instanceof ResultSet rows ? lostUpdates.observe(delegate, rows) : result);
     }
 
     /** Wraps a result set only if it is updatable, since no other can write. */

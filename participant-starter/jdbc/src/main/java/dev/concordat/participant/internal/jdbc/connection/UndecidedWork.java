@@ -41,6 +41,14 @@ final class UndecidedWork {
                 || databases.get().all().stream().anyMatch(database -> hasPreparedWrite(scope, database));
     }
 
+    /** Whether this instance has held or prepared work of any transaction. */
+    boolean existsForAny() {
+        return databases.get().all().stream()
+                .map(ParticipatingDatabase::resource)
+                .anyMatch(resource ->
+                        resource.held().holdsAny() || resource.branches().hasUnfinished());
+    }
+
     private static boolean hasPreparedWrite(BranchScope scope, ParticipatingDatabase database) {
         return database.resource().branches().hasPreparedWrite(scope.transaction());
     }

@@ -135,6 +135,10 @@ public final class HeldTransactions implements AutoCloseable {
         return open.containsKey(transaction);
     }
 
+    public boolean holdsAny() {
+        return !open.isEmpty();
+    }
+
     public int branchCount(TransactionId transaction) {
         return branchesOf(transaction).size();
     }

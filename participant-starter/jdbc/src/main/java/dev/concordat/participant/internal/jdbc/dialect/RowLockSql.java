@@ -11,9 +11,12 @@ import org.springframework.jdbc.core.ResultSetExtractor;
 
 /**
  * The SQL that locks rows of the application's tables before an update, and finds out who has changed them. Its connections are the
- * driver's own, in an open transaction. Thread-safe.
+ * driver's own. Thread-safe.
  */
 public interface RowLockSql {
+
+    /** The name under which {@link #traits} lists what the server may hide from the user. */
+    String ANY_NAME = "*";
 
     SqlSyntax syntax();
 
@@ -34,7 +37,7 @@ public interface RowLockSql {
      *
      * @param trial a query without parameters that the server rejects for the same reasons, and that is planned but not run. Null
      *     if it has succeeded before
-     * @throws SQLException if the application's own statement could have failed likewise, as after a deadlock
+     * @throws SQLException if the application's own statement could have failed likewise, as after a deadlock or in read-only mode
      */
     <T> Optional<T> tryQuery(
             Connection connection,

@@ -27,7 +27,9 @@ final class Authorship {
             return false;
         }
         return switch (difference.evidence()) {
-            case Difference.Value(SeenRow read) -> isForeign(difference, read);
+            case Difference.Value(SeenRow read) ->
+                selectsAllReadRows(difference, read) && isForeign(difference, read.readAt());
+            case Difference.Added added -> isForeign(difference, added.read().readAt());
             // Both queries see this transaction's writes, but a snapshot lacks those of its inner transactions.
             case Difference.Lock lock ->
                 !session.sql().readsBehindLocks() || !effects.mayExplain(difference, this::isConcurrent);
@@ -35,10 +37,8 @@ final class Authorship {
         };
     }
 
-    private boolean isForeign(Difference difference, SeenRow read) throws SQLException {
-        TransactionTrace.Moment readAt = read.readAt();
-        if (effects.mayExplain(difference, own -> !isCurrent(own) && isUnseenBy(readAt, own))
-                || !selectsAllReadRows(difference, read)) {
+    private boolean isForeign(Difference difference, TransactionTrace.Moment readAt) throws SQLException {
+        if (effects.mayExplain(difference, own -> !isCurrent(own) && isUnseenBy(readAt, own))) {
             return false;
         }
         if (session.sql().readsBehindLocks()
@@ -104,7 +104,9 @@ final class Authorship {
     private boolean differsFromPlainRead(Difference difference) throws SQLException {
         Name column = difference.column();
         return session.run(null, StoredRows.query(List.of(difference.target()), column.text(), ""), StoredRows::read)
-                .filter(plain -> StoredRows.differ(plain.values(0, column.value()), difference.stored()))
+                .filter(plain -> difference.evidence() instanceof Difference.Added added
+                        ? plain.size(0) < added.rows()
+                        : StoredRows.differ(plain.values(0, column.value()), difference.stored()))
                 .isPresent();
     }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The transactions that had committed when the application read rows whose values are unknown.
  *
- * @param origin see {@link RowShape#origin}
+ * @param origin see {@link Origin#session}
  * @param snapshot see {@link RowVersions#snapshot}
  * @param time the {@link System#nanoTime} after the read
  */
@@ -20,6 +20,11 @@ record Baseline(long origin, String snapshot, long time) {
         RowVersions versions = sql.versions().orElse(null);
         String snapshot = versions == null ? null : versions.snapshot(physical);
         return snapshot == null ? null : new Baseline(origin, snapshot, System.nanoTime());
+    }
+
+    /** Returns this as the baseline of a read that has just returned. */
+    Baseline afterRead() {
+        return new Baseline(origin, snapshot, System.nanoTime());
     }
 
     boolean follows(TransactionTrace.Moment read) {

@@ -18,12 +18,15 @@ final class CheckSession {
 
     private final Connection physical;
     private final RowLockSql sql;
+    private final TransactionTrace transaction;
     private final PreparedStatementSetter beforeQuery;
 
     /** {@code beforeQuery} subjects a query to the timeouts and the cancellation of the application's statement. */
-    CheckSession(Connection physical, RowLockSql sql, PreparedStatementSetter beforeQuery) {
+    CheckSession(
+            Connection physical, RowLockSql sql, TransactionTrace transaction, PreparedStatementSetter beforeQuery) {
         this.physical = physical;
         this.sql = sql;
+        this.transaction = transaction;
         this.beforeQuery = beforeQuery;
     }
 
@@ -32,7 +35,12 @@ final class CheckSession {
     }
 
     boolean hasOneSnapshot() throws SQLException {
-        return physical.getTransactionIsolation() == Connection.TRANSACTION_REPEATABLE_READ;
+        return transaction.isolation(physical) == Connection.TRANSACTION_REPEATABLE_READ;
+    }
+
+    /** Whether a locked row does not reveal if a trigger of this transaction has changed it. */
+    boolean cannotTellOwnWrites() throws SQLException {
+        return sql.versions().isEmpty() && transaction.hasWritten() && !hasOneSnapshot();
     }
 
     /** See {@link RowLockSql#tryQuery}. */

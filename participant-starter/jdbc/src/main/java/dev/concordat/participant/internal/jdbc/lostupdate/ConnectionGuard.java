@@ -44,6 +44,10 @@ public final class ConnectionGuard {
         /** Whether they run in a local transaction that commits regardless of the global one. */
         boolean isIndependent();
 
+        /** Returns null if a wrapper of the pool may have chosen a schema or a tenant that the starter does not know. */
+        @Nullable
+        String tenant();
+
         /** Makes this the statement that a branch cancels if its wait for a lock is too long or futile. */
         void watch(Statement statement) throws SQLException;
     }
@@ -75,12 +79,13 @@ public final class ConnectionGuard {
     public void onCacheHit(Connection connection) throws SQLException {
         Database current = database(connection);
         if (current != null) {
-            LibraryHints.setBaseline(Baseline.take(current.physical(), current.sql(), origin(current)));
+            LibraryHints.setBaseline(Baseline.take(
+                    current.physical(), current.sql(), origin(current).session()));
         }
     }
 
-    private long origin(Database current) {
-        return Values.combine(current.address(), settings);
+    private Origin origin(Database current) {
+        return new Origin(Values.combine(current.address(), settings), session.tenant());
     }
 
     public void onRollbackToSavepoint() {

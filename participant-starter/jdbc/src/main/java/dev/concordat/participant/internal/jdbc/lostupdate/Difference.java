@@ -11,11 +11,17 @@ import java.util.List;
  */
 record Difference(Target target, Name column, int type, List<Long> stored, Evidence evidence) {
 
+    /** The column of a difference in the number of rows. */
+    static final Name NO_COLUMN = new Name(null, "1", "1");
+
     /** What shows the difference. */
     sealed interface Evidence {}
 
     /** The locked row lacks the value that the application has from this one. */
     record Value(SeenRow read) implements Evidence {}
+
+    /** The target has this many rows, which is more than the application has read. */
+    record Added(RowCount read, int rows) implements Evidence {}
 
     /** The locked row lacks the value that a plain query has just returned. */
     record Lock() implements Evidence {}

@@ -31,6 +31,7 @@ final class Execution {
     private final Consumer<Object> settings;
     private final List<Entry> entries = new ArrayList<>(1);
     private volatile @Nullable Statement runningCheck;
+    private @Nullable Baseline baseline;
     private @Nullable RowRecorder recorder;
     private @Nullable ResultSet observed;
 
@@ -40,13 +41,12 @@ final class Execution {
     /**
      * Where an execution runs.
      *
-     * @param origin see {@link RowShape#origin}
      * @param isGlobal whether it is work of a global transaction, which is guarded on all tables
      */
     record Context(
             Connection physical,
             RowLockSql sql,
-            long origin,
+            Origin origin,
             TransactionTrace transaction,
             boolean autoCommit,
             boolean isGlobal) {}
@@ -80,12 +80,14 @@ final class Execution {
             entries.add(entry);
             if (entry.targets() != null) {
                 targets.addAll(entry.targets());
+            } else if (entry.sql().query() != null) {
+                takeBaseline(entry.sql().query());
             }
         }
-        if (targets.isEmpty() || history == null || context.autoCommit() || Overwrites.areAllowed()) {
+        if (targets.isEmpty() || history == null || Overwrites.areAllowed()) {
             return;
         }
-        CheckSession session = new CheckSession(context.physical(), context.sql(), query -> {
+        CheckSession session = new CheckSession(context.physical(), context.sql(), context.transaction(), query -> {
             query.setQueryTimeout(statement.getQueryTimeout());
             runningCheck = query;
             watcher.watch(query);
@@ -105,7 +107,7 @@ final class Execution {
                         ? ParsedSql.UNKNOWN
                         : shared.parse(command.sql(), context.sql().syntax());
         if (context.isGlobal() && (!context.autoCommit() || TccCalls.current().isPresent())) {
-            sql.written().forEach(shared::addGlobalTable);
+            shared.globalTables().add(sql);
         }
         Overwrite overwrite = sql.overwrite();
         return new Entry(
@@ -118,7 +120,7 @@ final class Execution {
 
     /** The starter's own tables have their own protocols. */
     private boolean isGuarded(Name table) {
-        return (context.isGlobal() || shared.isGlobalTable(table))
+        return (context.isGlobal() || shared.globalTables().contains(table))
                 && !table.value().startsWith("concordat_");
     }
 
@@ -129,7 +131,7 @@ final class Execution {
         }
     }
 
-    void finish(ExecutionOutcome outcome) throws SQLException {
+    void finish(ExecutionOutcome outcome) {
         for (Entry entry : entries) {
             ParsedSql sql = entry.sql();
             if (sql.effect() == ParsedSql.Effect.ROLLBACK) {
@@ -176,60 +178,67 @@ final class Execution {
         callers.forEach(caller -> caller.addWrite(kind, now, targets));
     }
 
-    private void addRead(Query query, Parameters parameters) throws SQLException {
+    private void addRead(Query query, Parameters parameters) {
         if (!query.locksAllRows()) {
             context.transaction().onPlainRead();
         }
-        if (history == null || Overwrites.areAllowed() || !mayWriteLater()) {
+        List<TableRead> tables = guardedReads(query);
+        if (history == null || tables.isEmpty()) {
             return;
         }
-        List<TableRead> tables = new ArrayList<>(query.tables());
-        tables.removeIf(read -> !isGuarded(read.table()));
-        if (!tables.isEmpty()) {
-            recorder = new RowRecorder(
-                    history,
-                    query,
-                    tables,
-                    parameters,
-                    context.origin(),
-                    context.transaction().now());
-            addBaseline(history, tables);
-        }
-    }
-
-    /** This costs a round trip, so it is only for the tables that a global transaction has written, and only in such a transaction. */
-    private void addBaseline(History caller, List<TableRead> tables) throws SQLException {
-        if (!context.isGlobal()
-                || context.autoCommit()
-                || TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
-            return;
-        }
-        Baseline baseline = null;
+        recorder = new RowRecorder(
+                history,
+                query,
+                tables,
+                parameters,
+                context.origin(),
+                context.transaction().now());
         for (TableRead read : tables) {
-            if (read.hidesValues() && !read.locked() && shared.isGlobalTable(read.table())) {
-                baseline = baseline != null
-                        ? baseline
-                        : Baseline.take(context.physical(), context.sql(), context.origin());
-                if (baseline != null) {
-                    caller.setBaseline(read.table(), baseline);
-                }
+            if (baseline != null && needsBaseline(read)) {
+                history.setBaseline(read.table(), baseline.afterRead());
             }
         }
     }
 
-    /** The history of a plain transaction ends with it. */
+    private List<TableRead> guardedReads(Query query) {
+        if (history == null || Overwrites.areAllowed() || !mayWriteLater()) {
+            return List.of();
+        }
+        List<TableRead> tables = new ArrayList<>(query.tables());
+        tables.removeIf(read -> !isGuarded(read.table()));
+        return tables;
+    }
+
+    /** This costs a round trip, so it is only for global transactions. It precedes the read, or a commit in between would be missed. */
+    private void takeBaseline(Query query) throws SQLException {
+        if (context.isGlobal()
+                && !context.autoCommit()
+                && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()
+                && guardedReads(query).stream().anyMatch(this::needsBaseline)) {
+            baseline = Baseline.take(
+                    context.physical(), context.sql(), context.origin().session());
+        }
+    }
+
+    private boolean needsBaseline(TableRead read) {
+        return !read.locked() && shared.globalTables().cannotTrace(read);
+    }
+
+    /** The history of a plain transaction ends with it, unless it is that of a request. */
     private static boolean mayWriteLater() {
         return BranchScope.current()
                 .map(scope -> !scope.isReadOnly())
-                .orElseGet(() -> !TransactionSynchronizationManager.isCurrentTransactionReadOnly());
+                .orElseGet(() -> Histories.attachedToRequest().isPresent()
+                        || !TransactionSynchronizationManager.isCurrentTransactionReadOnly());
     }
 
-    ResultSet observe(ResultSet rows) {
+    ResultSet observe(Statement statement, ResultSet rows) throws SQLException {
         if (recorder == null) {
             return rows;
         }
         if (observed == null) {
-            observed = ObservedResult.wrap(rows, recorder);
+            observed = ObservedResult.wrap(
+                    rows, recorder, statement.getMaxRows() == 0 && rows.getType() == ResultSet.TYPE_FORWARD_ONLY);
         }
         return observed;
     }

@@ -13,20 +13,22 @@ import org.jspecify.annotations.Nullable;
  * @param unknown the columns that it may have read in some other way. They must not change during the wait for the lock.
  *     {@link #ALL_COLUMNS} stands for all
  * @param baseline null unless it follows all reads of those columns
+ * @param count null unless the target must have gained no rows
  */
 record Expectation(
         Target target,
         Map<Name, List<SeenRow>> read,
         List<Name> unknown,
-        @Nullable Baseline baseline) {
+        @Nullable Baseline baseline,
+        @Nullable RowCount count) {
 
     static final Name ALL_COLUMNS = new Name(null, TableRead.ANY_COLUMN, "*");
 
-    Expectation since(@Nullable Baseline reads) {
-        return unknown.isEmpty() ? this : new Expectation(target, read, unknown, reads);
+    boolean isEmpty() {
+        return read.isEmpty() && unknown.isEmpty() && count == null;
     }
 
-    boolean isEmpty() {
-        return read.isEmpty() && unknown.isEmpty();
+    boolean expectsMoreRowsThan(int rows) {
+        return (count != null && count.rows() > rows) || (rows == 0 && !read.isEmpty());
     }
 }

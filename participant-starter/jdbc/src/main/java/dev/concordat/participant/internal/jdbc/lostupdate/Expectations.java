@@ -7,8 +7,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Decides which columns of one target need a check. It sends nothing. */
 final class Expectations {
@@ -18,7 +20,9 @@ final class Expectations {
     private final List<OwnWrites> writes;
     private final TransactionTrace current;
     private final boolean readsBehindLocks;
-    private final Expectation result;
+    private final Map<Name, List<SeenRow>> read = new LinkedHashMap<>();
+    private final List<Name> unknown = new ArrayList<>();
+    private @Nullable RowCount count;
 
     private Expectations(
             Target target,
@@ -31,7 +35,6 @@ final class Expectations {
         this.writes = writes;
         this.current = current;
         this.readsBehindLocks = readsBehindLocks;
-        this.result = new Expectation(target, new LinkedHashMap<>(), new ArrayList<>(), null);
     }
 
     /** For {@code readsBehindLocks}, see {@link RowLockSql#readsBehindLocks}. */
@@ -49,15 +52,27 @@ final class Expectations {
                 expectations.addAssigned();
             }
         }
-        return expectations.result.since(reads.baseline());
+        return expectations.result();
+    }
+
+    private Expectation result() {
+        if (target.statement().mayInsert()) {
+            // InnoDB's lock of a missing row blocks inserts next to it, and the keys of an upsert need not be unique.
+            unknown.clear();
+            read.values()
+                    .removeIf(rows ->
+                            rows.size() > 1 || !reads.hasAllKeys(rows.getFirst().shape()));
+        }
+        return new Expectation(target, read, unknown, unknown.isEmpty() ? null : reads.baseline(), count);
     }
 
     private void addDeleted() {
         List<Name> columns = reads.usedColumns().stream().filter(this::isNoKey).toList();
         columns.forEach(this::add);
-        if (!result.unknown().isEmpty() || (columns.isEmpty() && reads.mayHaveReadAnything() && !isLocked())) {
-            result.unknown().clear();
-            result.unknown().add(Expectation.ALL_COLUMNS);
+        count = isLocked() ? null : reads.count();
+        if (!unknown.isEmpty() || (columns.isEmpty() && reads.mayHaveReadAnything() && !isLocked())) {
+            unknown.clear();
+            unknown.add(Expectation.ALL_COLUMNS);
         }
     }
 
@@ -67,25 +82,25 @@ final class Expectations {
                 .toList();
         for (Overwrite.Assignment assignment : assignments) {
             if (assignment.origin() != Overwrite.Origin.COLUMNS
-                    && (!target.statement().readsOwnColumn() || isQuantity(assignment.column()))) {
+                    && (!target.dependsOnOwnColumn() || isQuantity(assignment.column()))) {
                 add(assignment.column());
             }
         }
-        if (!result.isEmpty()) {
+        if (!read.isEmpty() || !unknown.isEmpty()) {
             ignoreStamps(assignments);
         }
     }
 
-    /** Two writers of different columns both set the stamps. A statement that sets nothing else is about them. */
+    /** Two writers of different columns both set the stamps. A statement that sets nothing else is about them, in the transaction of its read. */
     private void ignoreStamps(List<Overwrite.Assignment> assignments) {
         Instant now = Instant.now();
         List<Name> stamps = assignments.stream()
                 .filter(each -> ModificationStamps.isStamp(each, target.newValue(each), now))
                 .map(Overwrite.Assignment::column)
                 .toList();
-        if (stamps.size() < assignments.size()) {
-            stamps.forEach(result.read()::remove);
-            result.unknown().removeAll(stamps);
+        if (stamps.size() < assignments.size() || target.dependsOnOwnColumn() || !reads.hasReadInCurrentTransaction()) {
+            stamps.forEach(read::remove);
+            unknown.removeAll(stamps);
         }
     }
 
@@ -112,11 +127,11 @@ final class Expectations {
         }
         boolean isReliable = row != null && !row.readAt().maySeeUndoneWrite();
         if (isReliable) {
-            result.read().put(column, rows);
+            read.put(column, rows);
         }
         boolean isExact = row != null && isReliable && reads.hasAllKeys(row.shape());
         if (!isExact && reads.mayHaveRead(column.value()) && !isLocked()) {
-            result.unknown().add(column);
+            unknown.add(column);
         }
     }
 

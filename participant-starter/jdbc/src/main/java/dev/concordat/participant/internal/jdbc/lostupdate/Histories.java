@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.lostupdate;
 
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
+import dev.concordat.participant.internal.transaction.context.PlainRequest;
 import dev.concordat.participant.internal.transaction.context.ScopeExtension;
 import dev.concordat.participant.internal.transaction.context.ThreadBinding;
 import dev.concordat.protocol.TransactionId;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /**
  * Finds the {@link History} of the current thread's caller. The calls of a global transaction share one. An instance that has only read
@@ -24,6 +26,7 @@ final class Histories {
 
     private final SequencedMap<Turn, Shared> shared = new LinkedHashMap<>();
     private final AtomicInteger rows = new AtomicInteger();
+    private final BooleanSupplier hasUndecidedWork;
 
     /** A saga's turns may be days apart, and a repeated turn does not repeat the reads of earlier ones. */
     private record Turn(TransactionId transaction, long number) {}
@@ -47,11 +50,16 @@ final class Histories {
         }
     }
 
-    /** Returns empty outside Spring's local transactions and global ones. */
+    Histories(BooleanSupplier hasUndecidedWork) {
+        this.hasUndecidedWork = hasUndecidedWork;
+    }
+
+    /** Returns empty outside Spring's local transactions and global ones, unless a plain request has one. */
     Optional<History> current() {
         return BranchScope.current()
                 .map(this::of)
-                .or(() -> LocalTransactions.innermost().map(Histories::of));
+                .or(() -> LocalTransactions.innermost().map(this::of))
+                .or(this::ofRequest);
     }
 
     /** Returns those of the thread's current and suspended transactions, for which its writes are their own. */
@@ -59,11 +67,27 @@ final class Histories {
         Set<History> all = new HashSet<>(4);
         ThreadBinding.forEachScope(scope -> all.add(of(scope)));
         LocalTransactions.forEachPlain(local -> all.add(of(local)));
+        attachedToRequest().ifPresent(all::add);
         return all;
     }
 
-    private static History of(LocalTransactions.LocalTransaction local) {
-        return local.attachment(History.class, History::new);
+    private History of(LocalTransactions.LocalTransaction local) {
+        return local.attachment(History.class, () -> ofRequest().orElseGet(History::new));
+    }
+
+    /** A request shares one among its transactions once it may read behind an undecided write. Until then, it runs as without the starter. */
+    private Optional<History> ofRequest() {
+        Optional<History> attached = attachedToRequest();
+        if (attached.isPresent() && !attached.get().isCrowded()) {
+            return attached;
+        }
+        return PlainRequest.current()
+                .filter(request -> attached.isPresent() || hasUndecidedWork.getAsBoolean())
+                .map(request -> request.attach(History.class, new History()));
+    }
+
+    static Optional<History> attachedToRequest() {
+        return PlainRequest.current().flatMap(request -> request.attachment(History.class));
     }
 
     private History of(BranchScope scope) {

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** What one caller has read and written: a global transaction in this instance, or a plain local one. Thread-safe. */
+/** What one caller has read and written: a global transaction in this instance, a plain request, or a plain local transaction. Thread-safe. */
 final class History {
 
     /** Beyond this number, it remembers only which columns were read. */
@@ -18,6 +18,7 @@ final class History {
 
     private final Map<String, Map<RowShape, SeenRows>> reads = new HashMap<>();
     private final Map<OwnWrites.Kind, OwnWrites> writes = new HashMap<>();
+    private final Map<RowCount.Selection, RowCount> counts = new HashMap<>();
     private final Map<String, Baseline> baselines = new HashMap<>(0);
     private final IntConsumer onGrowth;
     private int rows;
@@ -50,6 +51,16 @@ final class History {
         return true;
     }
 
+    synchronized void addCount(RowCount.Selection selection, RowCount count) {
+        int before = counts.size();
+        if (before == MAX_ROWS) {
+            counts.clear();
+        }
+        counts.put(selection, count);
+        reads.computeIfAbsent(selection.table(), table -> new HashMap<>(4));
+        onGrowth.accept(counts.size() - before);
+    }
+
     synchronized void setBaseline(Name table, Baseline baseline) {
         baselines.put(table.value(), baseline);
     }
@@ -59,10 +70,13 @@ final class History {
     }
 
     /** Returns what the caller may have read of the target's rows. */
-    synchronized Recollection recall(Target target, long origin, TransactionTrace current) {
+    synchronized Recollection recall(Target target, Origin origin, TransactionTrace current) {
         Recollection recollection = new Recollection(target, current);
         reads.getOrDefault(target.table().value(), Map.of()).values().forEach(seen -> recollection.add(seen, origin));
         recollection.addBaseline(baselines.get(target.table().value()), origin);
+        if (target.statement().isDelete()) {
+            target.selection().map(counts::get).ifPresent(count -> recollection.addCount(count, origin));
+        }
         return recollection;
     }
 
@@ -77,6 +91,11 @@ final class History {
         int kinds = writes.size();
         int keys = writes.computeIfAbsent(kind, any -> new OwnWrites(kind, at)).add(at, targets);
         onGrowth.accept(keys + writes.size() - kinds);
+    }
+
+    /** Whether a further transaction should have a history of its own, so that its writes stay distinct. */
+    synchronized boolean isCrowded() {
+        return writes.size() > MAX_KINDS_OF_WRITES / 2;
     }
 
     synchronized List<OwnWrites> writes() {

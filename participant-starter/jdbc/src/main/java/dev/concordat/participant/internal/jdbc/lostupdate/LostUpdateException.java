@@ -15,7 +15,7 @@ public final class LostUpdateException extends SQLTransactionRollbackException {
                 "Another transaction has changed a row of " + table
                         + " since this one read it, so this statement would lose that"
                         + " update. Retry the whole transaction, compute the value in SQL, or read the row with SELECT ... FOR UPDATE."
-                        + " To overwrite the change, annotate the method or the entity with @LastWriterWins"
+                        + " To overwrite the change, annotate the method or the JPA entity with @LastWriterWins"
                         + (cause == null ? "" : ". The database reported: " + cause.getMessage()),
                 "40001",
                 cause == null ? 0 : cause.getErrorCode(),

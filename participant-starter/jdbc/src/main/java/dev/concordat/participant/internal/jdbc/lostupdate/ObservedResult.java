@@ -8,16 +8,20 @@ import java.sql.ResultSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A result set that reports its cursor's moves, and the values that the application fetches. */
-record ObservedResult(ResultSet rows, RowRecorder recorder) implements InvocationHandler {
+/**
+ * A result set that reports its cursor's moves, and the values that the application fetches.
+ *
+ * @param visitsAllRows whether the cursor passes each row of the query once before its end
+ */
+record ObservedResult(ResultSet rows, RowRecorder recorder, boolean visitsAllRows) implements InvocationHandler {
 
     private static final Set<String> MOVES = Set.of("next", "previous", "first", "last", "absolute", "relative");
 
-    static ResultSet wrap(ResultSet rows, RowRecorder recorder) {
+    static ResultSet wrap(ResultSet rows, RowRecorder recorder, boolean visitsAllRows) {
         return (ResultSet) Proxy.newProxyInstance(
                 ObservedResult.class.getClassLoader(),
                 new Class<?>[] {ResultSet.class},
-                new ObservedResult(rows, recorder));
+                new ObservedResult(rows, recorder, visitsAllRows));
     }
 
     @Override
@@ -39,6 +43,8 @@ record ObservedResult(ResultSet rows, RowRecorder recorder) implements Invocatio
                     arguments[0] instanceof Integer position ? position : rows.findColumn((String) arguments[0]));
         } else if (result instanceof Boolean onRow && onRow && MOVES.contains(name)) {
             recorder.onRow(rows);
+        } else if (visitsAllRows && name.equals("next")) {
+            recorder.onEnd();
         }
         return result;
     }

@@ -36,12 +36,17 @@ final class OwnWrites {
                     sql.written(),
                     sql.functions(),
                     overwrite == null ? List.of() : overwrite.keyColumns(),
-                    overwrite == null || overwrite.isDelete() ? null : overwrite.assignedColumns());
+                    overwrite == null || overwrite.isDelete() || overwrite.mayInsert()
+                            ? null
+                            : overwrite.assignedColumns());
         }
 
         boolean changes(Name table) {
-            return effect == ParsedSql.Effect.CHANGE
-                    && tables.stream().anyMatch(each -> each.value().equals(table.value()));
+            return effect == ParsedSql.Effect.CHANGE && names(table);
+        }
+
+        boolean names(Name table) {
+            return tables.stream().anyMatch(each -> each.value().equals(table.value()));
         }
     }
 
@@ -65,7 +70,8 @@ final class OwnWrites {
         knowsAllKeys &= targets != null;
         for (Target target : targets == null ? List.<Target>of() : targets) {
             String key = target.looseKey(kind.keyColumns());
-            if (key == null || keys.size() == MAX_KEYS) {
+            // An upsert may have matched another row, through another unique index.
+            if (key == null || keys.size() == MAX_KEYS || target.statement().mayInsert()) {
                 knowsAllKeys = false;
             } else {
                 keys.put(key, at);

@@ -22,28 +22,30 @@ final class Recollection {
 
     private final List<TransactionTrace.Moment> reads = new ArrayList<>();
     private @Nullable Baseline baseline;
+    private @Nullable RowCount count;
 
     Recollection(Target target, TransactionTrace current) {
         this.target = target;
         this.current = current;
     }
 
-    void add(SeenRows seen, long origin) {
+    void add(SeenRows seen, Origin origin) {
         RowShape shape = seen.shape();
         List<String> keys = target.keysKnownTo(shape);
         Overwrite statement = target.statement();
         boolean hasCondition =
                 !statement.keys().isEmpty() || !statement.filters().isEmpty();
-        boolean recognizable = shape.origin() == origin
+        boolean recognizable = shape.origin().session() == origin.session()
                 && Objects.equals(shape.table().qualifier(), target.table().qualifier())
                 && (!keys.isEmpty() || !hasCondition);
         List<SeenRow> found = recognizable ? seen.find(keys, target.key(keys)) : List.of();
         boolean doubtful = !recognizable || !seen.isComplete() || (!found.isEmpty() && !hasAllKeys(shape));
         for (SeenRow row : found) {
-            if (row.readAt().maySeeUndoneWrite()) {
-                doubtful = true;
+            boolean isSameRow = shape.origin().isSameAs(origin, row.readAt(), current);
+            doubtful |= !isSameRow || row.readAt().maySeeUndoneWrite();
+            if (isSameRow) {
+                rows.add(row);
             }
-            rows.add(row);
         }
         if (doubtful && !seen.areLockedIn(current)) {
             uncertain.add(shape);
@@ -58,8 +60,10 @@ final class Recollection {
     }
 
     /** Keeps the latest one. */
-    void addBaseline(@Nullable Baseline other, long origin) {
-        if (other != null && other.origin() == origin && (baseline == null || other.time() - baseline.time() > 0)) {
+    void addBaseline(@Nullable Baseline other, Origin origin) {
+        if (other != null
+                && other.origin() == origin.session()
+                && (baseline == null || other.time() - baseline.time() > 0)) {
             baseline = other;
         }
     }
@@ -70,8 +74,27 @@ final class Recollection {
         return baseline != null && reads.stream().allMatch(baseline::follows) ? baseline : null;
     }
 
+    /** Follows the reads of rows, because a later one may have returned those that were added. */
+    void addCount(RowCount read, Origin origin) {
+        if (read.origin().isSameAs(origin, read.readAt(), current)
+                && !read.readAt().maySeeUndoneWrite()
+                && reads.stream().noneMatch(other -> other.isAfter(read.readAt()))) {
+            count = read;
+        }
+    }
+
+    /** Returns null unless the application has last read all rows of the target. */
+    @Nullable
+    RowCount count() {
+        return count;
+    }
+
     boolean isEmpty() {
-        return rows.isEmpty() && uncertain.isEmpty();
+        return rows.isEmpty() && uncertain.isEmpty() && count == null;
+    }
+
+    boolean hasReadInCurrentTransaction() {
+        return reads.stream().anyMatch(read -> read.transaction().equals(current));
     }
 
     /** Whether the rows of this shape are recognized by all the target's keys. */

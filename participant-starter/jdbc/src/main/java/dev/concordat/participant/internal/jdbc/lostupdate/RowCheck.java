@@ -6,13 +6,13 @@ import dev.concordat.participant.internal.jdbc.lostupdate.sql.TableRead;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +33,9 @@ final class RowCheck {
             Stream.concat(expectation.read().keySet().stream(), expectation.unknown().stream())
                     .forEach(column -> names.put(column.value(), column.text()));
         }
+        if (names.isEmpty()) {
+            names.put(Difference.NO_COLUMN.value(), Difference.NO_COLUMN.text());
+        }
         this.columns = names.containsKey(TableRead.ANY_COLUMN)
                 ? targets.getFirst().statement().alias() + ".*"
                 : String.join(", ", names.values());
@@ -49,7 +52,7 @@ final class RowCheck {
         String trial = withTrial ? trial() : null;
         List<Difference> differences = findNewerVersions();
         StoredRows before = null;
-        if (expectations.stream().anyMatch(each -> !each.unknown().isEmpty())) {
+        if (expectations.stream().anyMatch(each -> !each.unknown().isEmpty()) || session.cannotTellOwnWrites()) {
             before = select(trial, "").orElse(null);
             if (before == null) {
                 return Optional.empty();
@@ -57,6 +60,9 @@ final class RowCheck {
             trial = null;
         }
         StoredRows locked = select(trial, session.sql().lockClause()).orElse(null);
+        if (locked != null && mayMissReplacedRows(locked)) {
+            locked = select(null, session.sql().lockClause()).orElse(null);
+        }
         if (locked == null) {
             return Optional.empty();
         }
@@ -67,6 +73,13 @@ final class RowCheck {
             compareWithApplication(index, locked, differences);
         }
         return Optional.of(differences);
+    }
+
+    /** A query that has waited for the delete of rows lacks those that replace them, but the following write finds them. */
+    private boolean mayMissReplacedRows(StoredRows locked) {
+        return !session.sql().readsBehindLocks()
+                && IntStream.range(0, expectations.size())
+                        .anyMatch(index -> expectations.get(index).expectsMoreRowsThan(locked.size(index)));
     }
 
     /** Precedes the lock, because the columns of a change that arrives during the wait can be compared. */
@@ -107,12 +120,14 @@ final class RowCheck {
     }
 
     private void compareWithPlainRead(int index, StoredRows before, StoredRows locked, List<Difference> differences) {
-        List<Name> unknown = expectations.get(index).unknown();
-        List<Name> compared = unknown.contains(Expectation.ALL_COLUMNS)
+        Expectation expectation = expectations.get(index);
+        List<Name> compared = expectation.unknown().contains(Expectation.ALL_COLUMNS)
                 ? locked.columns().stream()
                         .map(name -> new Name(null, name, name))
                         .toList()
-                : unknown;
+                : Stream.concat(expectation.unknown().stream(), expectation.read().keySet().stream())
+                        .distinct()
+                        .toList();
         for (Name column : compared) {
             List<Long> stored = locked.values(index, column.value());
             if (StoredRows.differ(before.values(index, column.value()), stored)) {
@@ -122,12 +137,18 @@ final class RowCheck {
         }
     }
 
-    /** A join repeats rows, so only the distinct values count. */
+    /** A join repeats rows, so only the distinct ones count. */
     private void compareWithApplication(int index, StoredRows locked, List<Difference> differences) {
+        RowCount count = expectations.get(index).count();
+        if (count != null && locked.size(index) > count.rows()) {
+            Difference.Added added = new Difference.Added(count, locked.size(index));
+            differences.add(new Difference(targets.get(index), Difference.NO_COLUMN, Types.OTHER, List.of(), added));
+        }
         expectations.get(index).read().forEach((column, rows) -> {
             List<Long> stored = locked.values(index, column.value());
-            Set<Long> read = rows.stream().map(row -> row.value(column.value())).collect(Collectors.toSet());
-            if (StoredRows.differ(read, Set.copyOf(stored))) {
+            Map<Long, Long> read = new HashMap<>();
+            rows.forEach(row -> read.put(row.fingerprint(), row.value(column.value())));
+            if (StoredRows.differ(read.values(), stored)) {
                 differences.add(new Difference(
                         targets.get(index),
                         column,

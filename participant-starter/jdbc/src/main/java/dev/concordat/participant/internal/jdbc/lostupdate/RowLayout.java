@@ -35,7 +35,7 @@ final class RowLayout {
 
     /** Uses only the metadata that drivers have without a query. */
     static RowLayout of(
-            Query query, TableRead read, Map<String, Long> conditions, long origin, ResultSetMetaData metadata)
+            Query query, TableRead read, Map<String, Long> conditions, Origin origin, ResultSetMetaData metadata)
             throws SQLException {
         int count = metadata.getColumnCount();
         List<RowShape.Column> columns = new ArrayList<>();

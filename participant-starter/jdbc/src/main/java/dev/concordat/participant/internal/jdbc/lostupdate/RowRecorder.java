@@ -15,10 +15,11 @@ final class RowRecorder {
 
     private final History history;
     private final Query query;
-    private final long origin;
+    private final Origin origin;
     private final TransactionTrace.Moment readAt;
     private final List<Table> tables = new ArrayList<>(1);
     private boolean recording = true;
+    private int count;
 
     /** The part of the result that comes from one table. */
     private static final class Table {
@@ -46,7 +47,7 @@ final class RowRecorder {
             Query query,
             List<TableRead> reads,
             Parameters parameters,
-            long origin,
+            Origin origin,
             TransactionTrace.Moment readAt) {
         this.history = history;
         this.query = query;
@@ -66,6 +67,7 @@ final class RowRecorder {
 
     /** Called when the cursor has moved to a row. */
     void onRow(ResultSet result) throws SQLException {
+        count++;
         for (Table table : tables) {
             RowLayout layout = table.layout;
             SeenRows rows = table.rows;
@@ -81,6 +83,16 @@ final class RowRecorder {
             }
             table.current = layout.read(result, readAt, query.tables().size() > 1);
             recording &= table.current == null || history.add(rows, table.current);
+        }
+    }
+
+    /** Called when the cursor has passed all rows. */
+    void onEnd() {
+        Table table = tables.getFirst();
+        if (table.read.exhaustive()
+                && table.conditions.size() == table.read.conditions().size()) {
+            history.addCount(
+                    new RowCount.Selection(table.read.table(), table.conditions), new RowCount(origin, count, readAt));
         }
     }
 

@@ -8,13 +8,12 @@ import java.util.Set;
 /**
  * What is known about each row that a query returns from one table. Queries that differ only in their values have equal shapes.
  *
- * @param origin identifies the database, the login and the session's settings
  * @param columns the columns whose values the result has
  * @param keys further columns whose values follow from the query's conditions
  * @param mentioned see {@link TableRead#mentioned}
  */
 record RowShape(
-        long origin, Name table, boolean locked, List<Column> columns, List<String> keys, Set<String> mentioned) {
+        Origin origin, Name table, boolean locked, List<Column> columns, List<String> keys, Set<String> mentioned) {
 
     /** {@code type} is one of {@link java.sql.Types}. */
     record Column(Name name, int type) {}

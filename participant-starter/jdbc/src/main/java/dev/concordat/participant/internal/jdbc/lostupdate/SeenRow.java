@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.lostupdate;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -45,6 +46,11 @@ final class SeenRow {
 
     long value(String column) {
         return values[shape.indexOf(column)];
+    }
+
+    /** Is the same for the copies of a row that a join returns. */
+    long fingerprint() {
+        return Arrays.stream(values).reduce(Values.NONE, Values::combine);
     }
 
     boolean isLockedIn(TransactionTrace current) {

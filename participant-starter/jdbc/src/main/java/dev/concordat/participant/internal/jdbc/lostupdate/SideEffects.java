@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.lostupdate;
 
+import dev.concordat.participant.internal.jdbc.dialect.RowLockSql;
 import dev.concordat.participant.internal.jdbc.dialect.RowLockSql.Trait;
 import dev.concordat.participant.internal.jdbc.lostupdate.sql.Name;
 import dev.concordat.participant.internal.jdbc.lostupdate.sql.ParsedSql;
@@ -51,6 +52,9 @@ final class SideEffects {
     /** An update also changes generated columns, which only a delete compares, and MySQL's automatic timestamps. */
     private static boolean mayHaveWritten(OwnWrites own, Difference difference) {
         Target target = difference.target();
+        if (difference.evidence() instanceof Difference.Added) {
+            return own.kind().names(target.table());
+        }
         return own.mayHaveWritten(target)
                 && (own.kind().assigned() == null
                         || own.assigns(difference.column().value())
@@ -96,7 +100,9 @@ final class SideEffects {
             hasQueried = true;
             traits = query().orElse(null);
         }
-        return traits == null || traits.getOrDefault(name, Set.of()).contains(trait);
+        return traits == null
+                || traits.getOrDefault(name, Set.of()).contains(trait)
+                || traits.getOrDefault(RowLockSql.ANY_NAME, Set.of()).contains(trait);
     }
 
     private Optional<Map<String, Set<Trait>>> query() throws SQLException {

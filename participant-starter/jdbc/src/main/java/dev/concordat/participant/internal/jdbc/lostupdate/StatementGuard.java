@@ -7,10 +7,13 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the texts and parameters of one statement of the application, and guards its executions. */
 public final class StatementGuard {
+
+    private static final Pattern UPDATE = Pattern.compile("\\supdate\\s", Pattern.CASE_INSENSITIVE);
 
     private final @Nullable String preparedSql;
     private final boolean needsParameters;
@@ -29,8 +32,14 @@ public final class StatementGuard {
 
     StatementGuard(@Nullable String preparedSql, Source source) {
         this.preparedSql = preparedSql;
-        this.needsParameters = preparedSql != null && !preparedSql.regionMatches(true, 0, "insert", 0, 6);
+        this.needsParameters = preparedSql != null && !isPlainInsert(preparedSql);
         this.source = source;
+    }
+
+    /** Saves a large batch the copies of its parameters. */
+    private static boolean isPlainInsert(String sql) {
+        return sql.regionMatches(true, 0, "insert", 0, 6)
+                && !UPDATE.matcher(sql).find();
     }
 
     /** Records a successful call of the statement. */
@@ -94,7 +103,7 @@ public final class StatementGuard {
         }
     }
 
-    public void afterExecution(ExecutionOutcome outcome) throws SQLException {
+    public void afterExecution(ExecutionOutcome outcome) {
         Execution current = execution;
         if (current != null) {
             current.finish(outcome);
@@ -110,9 +119,9 @@ public final class StatementGuard {
     }
 
     /** Returns a result of the last execution that records what the application reads, or the same one. */
-    public ResultSet observe(ResultSet rows) {
+    public ResultSet observe(Statement statement, ResultSet rows) throws SQLException {
         Execution current = execution;
-        return current == null ? rows : current.observe(rows);
+        return current == null ? rows : current.observe(statement, rows);
     }
 
     /** Cancels the guard's own query, if one is running for the statement. */

@@ -18,6 +18,7 @@ final class StoredRows {
 
     private final Map<String, Integer> types = new LinkedHashMap<>();
     private final Map<Cell, List<Long>> values = new HashMap<>();
+    private final Map<Integer, Integer> sizes = new HashMap<>();
 
     private record Cell(int target, String column) {}
 
@@ -48,6 +49,7 @@ final class StoredRows {
         ResultSetMetaData metadata = rows.getMetaData();
         while (rows.next()) {
             int target = rows.getInt(1);
+            stored.sizes.merge(target, 1, Integer::sum);
             for (int column = 2; column <= metadata.getColumnCount(); column++) {
                 String name = metadata.getColumnLabel(column).toLowerCase(Locale.ROOT);
                 int type = metadata.getColumnType(column);
@@ -58,6 +60,10 @@ final class StoredRows {
             }
         }
         return stored;
+    }
+
+    int size(int target) {
+        return sizes.getOrDefault(target, 0);
     }
 
     Set<String> columns() {

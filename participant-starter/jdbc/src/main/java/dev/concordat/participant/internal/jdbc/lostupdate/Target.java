@@ -5,10 +5,12 @@ import dev.concordat.participant.internal.jdbc.lostupdate.sql.Name;
 import dev.concordat.participant.internal.jdbc.lostupdate.sql.Operand;
 import dev.concordat.participant.internal.jdbc.lostupdate.sql.Overwrite;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -19,6 +21,9 @@ final class Target {
 
     /** The names that libraries and their guides give to a version. */
     private static final Pattern VERSION = Pattern.compile("(.*_|lock|row)?version|optlock|revision");
+
+    /** A write that changes such a column may follow others that have kept it. */
+    private static final Pattern STATE = Pattern.compile("(.*_)?(state|status)");
 
     private final Overwrite statement;
     private final Parameters parameters;
@@ -82,6 +87,16 @@ final class Target {
         return key;
     }
 
+    /** Returns empty unless the condition has only keys that can be compared. */
+    Optional<RowCount.Selection> selection() {
+        if (keys.size() < statement.keys().size() || !statement.filters().isEmpty()) {
+            return Optional.empty();
+        }
+        Map<String, Long> values = new HashMap<>(4);
+        keys.forEach((column, text) -> values.put(column, Values.of(text)));
+        return Optional.of(new RowCount.Selection(table(), values));
+    }
+
     /** Returns a text that is equal whenever the server may find the keys equal; null unless the target has all these keys. */
     @Nullable
     String looseKey(List<String> columns) {
@@ -100,12 +115,19 @@ final class Target {
             Overwrite.Assignment assignment = statement.assignmentOf(column);
             boolean isVersion = assignment == null
                     ? statement.keys().size() > 1 && VERSION.matcher(column).matches()
-                    : !keeps(assignment);
+                    : !keeps(assignment) && !STATE.matcher(column).matches();
             if (isVersion && key.operands().size() == 1) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** Whether a value or the condition uses a column that the statement changes. */
+    boolean dependsOnOwnColumn() {
+        return statement.readsOwnColumn()
+                || statement.assignments().stream()
+                        .anyMatch(each -> keys.containsKey(each.column().value()) && !keeps(each));
     }
 
     /** Some libraries assign the primary key too. */

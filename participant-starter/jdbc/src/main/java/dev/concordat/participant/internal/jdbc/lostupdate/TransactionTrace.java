@@ -1,5 +1,7 @@
 package dev.concordat.participant.internal.jdbc.lostupdate;
 
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,7 @@ public final class TransactionTrace {
     private volatile @Nullable Long endedAt;
     private volatile @Nullable Long firstPlainReadAt;
     private volatile boolean written;
+    private volatile int isolation;
 
     /** A point in a transaction. */
     record Moment(TransactionTrace transaction, int rollbacks, boolean followsWrite, long time) {
@@ -52,6 +55,18 @@ public final class TransactionTrace {
 
     void onWrite() {
         written = true;
+    }
+
+    boolean hasWritten() {
+        return written;
+    }
+
+    /** Some drivers query the level each time. */
+    int isolation(Connection physical) throws SQLException {
+        if (isolation == Connection.TRANSACTION_NONE) {
+            isolation = physical.getTransactionIsolation();
+        }
+        return isolation;
     }
 
     void onPlainRead() {

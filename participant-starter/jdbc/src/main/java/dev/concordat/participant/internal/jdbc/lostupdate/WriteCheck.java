@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Checks the targets of one execution, with one query for all that need it in a table. */
 final class WriteCheck {
@@ -24,11 +23,15 @@ final class WriteCheck {
     private final LostUpdateGuard shared;
     private final CheckSession session;
     private final History history;
-    private final long origin;
+    private final Origin origin;
     private final TransactionTrace transaction;
 
     WriteCheck(
-            LostUpdateGuard shared, CheckSession session, History history, long origin, TransactionTrace transaction) {
+            LostUpdateGuard shared,
+            CheckSession session,
+            History history,
+            Origin origin,
+            TransactionTrace transaction) {
         this.shared = shared;
         this.session = session;
         this.history = history;
@@ -105,7 +108,7 @@ final class WriteCheck {
      */
     private List<Difference> lockAndCompare(Name table, List<Expectation> expectations) throws SQLException {
         RowCheck check = new RowCheck(session, expectations);
-        String kind = origin + " " + check.trial();
+        String kind = origin.session() + " " + check.trial();
         Optional<Boolean> accepted = shared.isAccepted(kind);
         if (accepted.equals(Optional.of(false))) {
             return List.of();
@@ -115,7 +118,7 @@ final class WriteCheck {
                         each.target().statement().isDelete() || !each.unknown().isEmpty());
         try {
             Optional<List<Difference>> differences = check.run(accepted.isEmpty() || needsPrivilege);
-            if (accepted.isEmpty() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+            if (accepted.isEmpty()) {
                 shared.recordTrial(kind, differences.isPresent());
             }
             return differences.orElse(List.of());

@@ -24,16 +24,26 @@ final class MySqlRowLockSql implements RowLockSql {
             Set.of(),
             Set.of("now", "sysdate", "curdate", "utc_timestamp", "utc_date", "utc_time", "unix_timestamp"));
 
+    private static final String OWN_TRIGGER_PRIVILEGE =
+            "privilege_type = 'TRIGGER' and replace(grantee, char(39 using ascii), '') = current_user()";
+
+    /** The server hides triggers from a user without the privilege. One that comes from a role is not listed, so it counts as missing. */
+    private static final String HIDDEN_TRIGGERS = "select '" + ANY_NAME + "', 'TRIGGER' from dual"
+            + " where not exists (select 1 from information_schema.user_privileges where " + OWN_TRIGGER_PRIVILEGE + ")"
+            + " and not exists (select 1 from information_schema.schema_privileges where " + OWN_TRIGGER_PRIVILEGE
+            + " and %s like table_schema)";
+
     /**
      * The server shows only the objects for which the user has a privilege. An equality saves MariaDB from opening every schema,
      * and MySQL's names have different collations.
      */
     private static final List<String> TRAITS = List.of(
-            "select convert(lower(table_name) using utf8mb4), 'VIEW' from information_schema.views where table_schema = ",
-            "select convert(lower(event_object_table) using utf8mb4), 'TRIGGER' from information_schema.triggers where event_object_schema = ",
-            "select convert(lower(routine_name) using utf8mb4), 'FUNCTION' from information_schema.routines where routine_schema = ",
+            HIDDEN_TRIGGERS,
+            "select convert(lower(table_name) using utf8mb4), 'VIEW' from information_schema.views where table_schema = %s",
+            "select convert(lower(event_object_table) using utf8mb4), 'TRIGGER' from information_schema.triggers where event_object_schema = %s",
+            "select convert(lower(routine_name) using utf8mb4), 'FUNCTION' from information_schema.routines where routine_schema = %s",
             "select convert(lower(table_name) using utf8mb4), 'CASCADE' from information_schema.referential_constraints where (update_rule not in"
-                    + " ('RESTRICT', 'NO ACTION') or delete_rule not in ('RESTRICT', 'NO ACTION')) and constraint_schema = ");
+                    + " ('RESTRICT', 'NO ACTION') or delete_rule not in ('RESTRICT', 'NO ACTION')) and constraint_schema = %s");
 
     @Override
     public SqlSyntax syntax() {
@@ -76,7 +86,7 @@ final class MySqlRowLockSql implements RowLockSql {
             setter.setValues(statement);
             return Optional.of(extractor.extractData(statement.executeQuery()));
         } catch (SQLException e) {
-            if (String.valueOf(e.getSQLState()).startsWith("42") || e.getErrorCode() == MySqlErrors.READ_ONLY) {
+            if (String.valueOf(e.getSQLState()).startsWith("42")) {
                 return Optional.empty();
             }
             throw e;
@@ -94,8 +104,8 @@ final class MySqlRowLockSql implements RowLockSql {
         StringJoiner sql = new StringJoiner(" union all ");
         List<String> arguments = new ArrayList<>();
         for (String query : TRAITS) {
-            sql.add(query + "database()");
-            schemas.forEach(schema -> sql.add(query + "?"));
+            sql.add(query.formatted("database()"));
+            schemas.forEach(schema -> sql.add(query.formatted("?")));
             arguments.addAll(schemas);
         }
         return new Lookup(sql.toString(), arguments);

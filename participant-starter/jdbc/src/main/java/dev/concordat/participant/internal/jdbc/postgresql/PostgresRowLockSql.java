@@ -9,7 +9,6 @@ import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -30,10 +29,11 @@ final class PostgresRowLockSql implements RowLockSql {
     private static final String SAVEPOINT = "savepoint concordat_trial";
     private static final int TRIAL_RESULTS = 3;
 
-    /** Invalid or forbidden, unsupported, read-only, a table in the wrong state, and the errors of a foreign table. */
-    private static final Pattern REJECTED = Pattern.compile("42...|0A...|25006|55000|HV...");
+    /** Invalid or forbidden, unsupported, a table in the wrong state, and the errors of a foreign table. */
+    private static final Pattern REJECTED = Pattern.compile("42...|0A...|55000|HV...");
 
     private static final String TRAITS = """
+            with wanted (name) as (select unnest(string_to_array(?, chr(10))))
             select name, trait from wanted join pg_catalog.pg_class c on lower(relname) = name, lateral (values
                 ('VIEW', relkind in ('v', 'f')),
                 ('PARTITION', relhassubclass or exists (select from pg_catalog.pg_inherits where inhrelid = c.oid)),
@@ -86,12 +86,14 @@ final class PostgresRowLockSql implements RowLockSql {
             PreparedStatementSetter setter,
             ResultSetExtractor<T> extractor)
             throws SQLException {
-        String text = trial == null ? sql : SAVEPOINT + "; " + trial + " limit 0; release " + SAVEPOINT + "; " + sql;
+        boolean standsAlone = connection.getAutoCommit() && Pgjdbc.state(connection) == DriverView.State.IDLE;
+        boolean withTrial = trial != null && !standsAlone;
+        String text = withTrial ? SAVEPOINT + "; " + trial + " limit 0; release " + SAVEPOINT + "; " + sql : sql;
         try (PreparedStatement statement = connection.prepareStatement(text)) {
             Pgjdbc.planEachTime(statement);
             setter.setValues(statement);
             statement.execute();
-            for (int skipped = 0; trial != null && skipped < TRIAL_RESULTS; skipped++) {
+            for (int skipped = 0; withTrial && skipped < TRIAL_RESULTS; skipped++) {
                 statement.getMoreResults();
             }
             return Optional.of(extractor.extractData(statement.getResultSet()));
@@ -126,9 +128,6 @@ final class PostgresRowLockSql implements RowLockSql {
 
     @Override
     public Lookup traits(Set<String> names, Set<String> schemas) {
-        String parameters = String.join(", ", Collections.nCopies(names.size(), "?"));
-        return new Lookup(
-                "with wanted (name) as (select unnest(array[" + parameters + "]::text[])) " + TRAITS,
-                List.copyOf(names));
+        return new Lookup(TRAITS, List.of(String.join("\n", names)));
     }
 }

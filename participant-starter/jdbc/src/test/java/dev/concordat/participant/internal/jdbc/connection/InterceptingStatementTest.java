@@ -43,7 +43,7 @@ class InterceptingStatementTest {
         when(connection.delegate()).thenReturn(owner);
         when(interceptor.rules()).thenReturn(mock());
         StatementGuard lostUpdates = mock();
-        when(lostUpdates.observe(any())).thenAnswer(call -> call.getArgument(0));
+        when(lostUpdates.observe(any(), any())).thenAnswer(call -> call.getArgument(1));
         when(interceptor.guardAgainstLostUpdates(any())).thenReturn(lostUpdates);
         when(interceptor.beforeStatement(any())).thenReturn(BEFORE);
         statement = InterceptingStatement.wrap(PreparedStatement.class, connection, interceptor, real, SQL, null);

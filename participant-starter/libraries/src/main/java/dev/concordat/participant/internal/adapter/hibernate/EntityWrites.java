@@ -25,6 +25,7 @@ import org.hibernate.event.spi.PreUpdateEvent;
 import org.hibernate.event.spi.PreUpdateEventListener;
 import org.hibernate.exception.spi.SQLExceptionConverter;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.persister.entity.UnionSubclassEntityPersister;
 
 /** Gives the JDBC layer's guard against lost updates what only Hibernate knows about the entities that it writes. */
 final class EntityWrites implements PostLoadEventListener, FlushEntityEventListener, PreUpdateEventListener {
@@ -39,9 +40,7 @@ final class EntityWrites implements PostLoadEventListener, FlushEntityEventListe
             return;
         }
         EntityWrites listener = new EntityWrites();
-        if (factory.getSessionFactoryOptions().isSecondLevelCacheEnabled()) {
-            listeners.appendListeners(EventType.POST_LOAD, listener);
-        }
+        listeners.appendListeners(EventType.POST_LOAD, listener);
         // A pre-delete listener would make Hibernate load every entity that it deletes.
         listeners.appendListeners(EventType.FLUSH_ENTITY, listener);
         listeners.appendListeners(EventType.PRE_UPDATE, listener);
@@ -64,14 +63,21 @@ final class EntityWrites implements PostLoadEventListener, FlushEntityEventListe
         };
     }
 
-    /** The first hit of a global transaction's work costs a round trip, unless the entity is never checked. */
+    /** The first untraceable entity of a global transaction's work costs a round trip, unless it is never checked. */
     @Override
     public void onPostLoad(PostLoadEvent event) {
-        SharedSessionContractImplementor session =
-                BranchScope.current().isPresent() || TccCalls.current().isPresent() ? EventSessions.of(event) : null;
+        EntityPersister persister = event.getPersister();
+        boolean mayBeUntraceable = (persister.canReadFromCache() || isReadThroughUnion(persister))
+                && (BranchScope.current().isPresent() || TccCalls.current().isPresent());
+        SharedSessionContractImplementor session = mayBeUntraceable ? EventSessions.of(event) : null;
         EntityEntry entry =
                 session == null ? null : session.getPersistenceContextInternal().getEntry(event.getEntity());
-        if (session != null && entry != null && isGuardedCacheHit(entry) && LibraryHints.requestBaseline()) {
+        if (session != null
+                && entry != null
+                && isUntraceable(entry)
+                && persister.isMutable()
+                && isGuarded(persister)
+                && LibraryHints.requestBaseline()) {
             session.doWork(connection -> {
                 if (connection.isWrapperFor(EnlistingConnection.class)) {
                     connection.unwrap(EnlistingConnection.class).onCacheHit();
@@ -80,15 +86,19 @@ final class EntityWrites implements PostLoadEventListener, FlushEntityEventListe
         }
     }
 
-    private static boolean isGuardedCacheHit(EntityEntry entry) {
-        EntityPersister persister = entry.getPersister();
+    /**
+     * Whether the SQL of this transaction may not show the entity's values. It has no lock mode if it comes from the second-level cache, or
+     * from an earlier transaction of its session.
+     */
+    private static boolean isUntraceable(EntityEntry entry) {
         return entry.getLockMode() == LockMode.NONE
-                && persister.canReadFromCache()
-                && persister.isMutable()
-                && isGuarded(persister);
+                || (entry.getLockMode() == LockMode.READ && isReadThroughUnion(entry.getPersister()));
     }
 
-    /** An entity has no lock mode if it comes from the second-level cache, or from an earlier transaction of its session. */
+    private static boolean isReadThroughUnion(EntityPersister persister) {
+        return persister instanceof UnionSubclassEntityPersister;
+    }
+
     @Override
     public void onFlushEntity(FlushEntityEvent event) {
         EntityEntry entry = event.getEntityEntry();
@@ -96,7 +106,7 @@ final class EntityWrites implements PostLoadEventListener, FlushEntityEventListe
             return;
         }
         exemptIfUnguarded(entry.getPersister());
-        if (entry.getLockMode() == LockMode.NONE) {
+        if (isUntraceable(entry)) {
             forEachTable(entry.getPersister(), LibraryHints::addCachedTable);
         }
     }

@@ -5,7 +5,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An {@code UPDATE} or {@code DELETE} of one table, whose condition can be evaluated again.
+ * An {@code UPDATE}, {@code DELETE} or upsert of one table, whose condition can be evaluated again.
  *
  * @param source the table and its alias, as they are written
  * @param alias what qualifies its columns, as it is written
@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param keys the columns that the condition compares with values. At most one has several
  * @param filters the rest of the condition
  * @param readsOwnColumn whether a value or a filter uses a column that the statement assigns
+ * @param mayInsert whether it is an upsert
  */
 public record Overwrite(
         Name table,
@@ -23,7 +24,8 @@ public record Overwrite(
         List<Key> keys,
         List<String> keyColumns,
         List<Fragment> filters,
-        boolean readsOwnColumn) {
+        boolean readsOwnColumn,
+        boolean mayInsert) {
 
     /** A column that must equal one of the operands. */
     public record Key(Name column, List<Operand> operands) {}

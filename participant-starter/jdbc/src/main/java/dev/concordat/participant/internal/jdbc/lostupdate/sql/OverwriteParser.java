@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -40,10 +41,16 @@ final class OverwriteParser {
                 isUpdate ? statement.slice(keyword + 1, where).split(Set.of(",")) : List.of();
         return isUpdate && assignments.isEmpty()
                 ? null
-                : parse(table.table(), source, assignments, Conjunction.of(List.of(condition)));
+                : parse(table.table(), source, assignments, Conjunction.of(List.of(condition)), null);
     }
 
-    private static @Nullable Overwrite parse(Name table, Tokens source, List<Tokens> clauses, Conjunction condition) {
+    /** {@code proposed} replaces a reference to an upsert's new row with its value, and is null for other statements. */
+    static @Nullable Overwrite parse(
+            Name table,
+            Tokens source,
+            List<Tokens> clauses,
+            Conjunction condition,
+            @Nullable UnaryOperator<Tokens> proposed) {
         List<Tokens> filters = new ArrayList<>(condition.others());
         Map<String, Overwrite.Key> keys = keys(condition, filters);
         Set<String> used = new HashSet<>();
@@ -58,7 +65,7 @@ final class OverwriteParser {
             if (column == null) {
                 return null;
             }
-            Tokens value = clause.from(equals + 1);
+            Tokens value = proposed == null ? clause.from(equals + 1) : proposed.apply(clause.from(equals + 1));
             Set<String> inputs = Expressions.columns(value);
             used.addAll(inputs);
             boolean computed = inputs.contains(column.value()) || !keys.keySet().containsAll(inputs);
@@ -74,7 +81,8 @@ final class OverwriteParser {
                 List.copyOf(keys.keySet()),
                 filters.stream().map(Tokens::fragment).toList(),
                 assignments.stream()
-                        .anyMatch(each -> used.contains(each.column().value())));
+                        .anyMatch(each -> used.contains(each.column().value())),
+                proposed != null);
     }
 
     /** Adds the comparisons that are no keys to the filters. A list is a key only if it is the first. */

@@ -103,7 +103,9 @@ public record ParsedSql(
             return UNKNOWN;
         }
         boolean onlyAdds = tokens.get(0).is("insert") && !tokens.has(Set.of("update"));
-        return new ParsedSql(onlyAdds ? Effect.INSERT : Effect.CHANGE, Set.of(table), functions, null, null);
+        return onlyAdds
+                ? new ParsedSql(Effect.INSERT, Set.of(table), functions, null, null)
+                : new ParsedSql(Effect.CHANGE, Set.of(table), functions, null, UpsertParser.parse(table, tokens));
     }
 
     /** Libraries set a timeout around a locking read. */

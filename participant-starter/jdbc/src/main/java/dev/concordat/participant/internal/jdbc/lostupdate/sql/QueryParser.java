@@ -17,6 +17,8 @@ final class QueryParser {
     private static final Set<String> CLAUSES =
             Expressions.words("where group having window order limit offset fetch for lock");
     private static final Set<String> UNTRACEABLE = Set.of("union", "intersect", "except", "group", "into", ";");
+    private static final Set<String> RESTRICTIONS =
+            Expressions.words("distinct only having limit offset fetch for lock");
     private static final Set<String> JOINS = Set.of(",", "join", "straight_join");
     private static final Set<String> JOIN_TYPES = Expressions.words("left right full inner cross natural outer");
     private static final Set<String> AFTER_TABLE = Set.of("on", "using", "use", "force", "ignore");
@@ -77,8 +79,9 @@ final class QueryParser {
     private static boolean hasStar(Tokens query) {
         Set<String> before = Set.of("select", "distinct", ",", ".");
         return IntStream.range(0, query.size())
-                .anyMatch(index ->
-                        query.get(index).is("*") && query.get(index - 1).isOneOf(before));
+                .anyMatch(index -> query.get(index).is("*")
+                        && query.get(index - 1).isOneOf(before)
+                        && !query.get(index - 3).is("exists"));
     }
 
     private static @Nullable TableReference table(Tokens reference) {
@@ -135,8 +138,21 @@ final class QueryParser {
         boolean hidesValues = computes
                 || names.contains(TableRead.ANY_COLUMN)
                 || (columns.isEmpty() && star < 0 && references.size() == 1);
+        boolean exhaustive = references.size() == 1
+                && !query.has(RESTRICTIONS)
+                && columns.size() + stars.size() == items.size()
+                && conditions.others().isEmpty()
+                && conditions.comparisons().size() == values.size();
         return new TableRead(
-                table.table(), isLocked(table), columns, star, values, links, Set.copyOf(names), hidesValues);
+                table.table(),
+                isLocked(table),
+                columns,
+                star,
+                values,
+                links,
+                Set.copyOf(names),
+                hidesValues,
+                exhaustive);
     }
 
     private boolean hasPosition(int item) {

@@ -13,6 +13,7 @@ import java.util.Set;
  * @param links the items that equal further columns, as those of a join do
  * @param mentioned the names that the query uses in other ways, and that may be its columns. {@link #ANY_COLUMN} stands for all
  * @param hidesValues whether the result depends on its rows in other ways than through plain columns
+ * @param exhaustive whether it returns each row that has the values of the conditions once, without a lock
  */
 public record TableRead(
         Name table,
@@ -22,12 +23,21 @@ public record TableRead(
         Map<String, Operand> conditions,
         Map<String, Integer> links,
         Set<String> mentioned,
-        boolean hidesValues) {
+        boolean hidesValues,
+        boolean exhaustive) {
 
     public static final String ANY_COLUMN = "*";
 
+    /** Whether the result or the conditions give the column's value in each row. */
+    public boolean knows(String column) {
+        return star >= 0
+                || conditions.containsKey(column)
+                || links.containsKey(column)
+                || columns.values().stream().anyMatch(name -> name.value().equals(column));
+    }
+
     /** Describes a read whose rows and values are unknown. */
     static TableRead opaque(Name table, Set<String> mentioned) {
-        return new TableRead(table, false, Map.of(), -1, Map.of(), Map.of(), mentioned, true);
+        return new TableRead(table, false, Map.of(), -1, Map.of(), Map.of(), mentioned, true, false);
     }
 }

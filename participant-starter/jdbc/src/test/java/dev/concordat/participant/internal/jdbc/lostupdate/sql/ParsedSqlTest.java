@@ -65,6 +65,10 @@ class ParsedSqlTest {
             update t set a = 'where ?' /* ? */ where b = ? or c = ?              | [APPLICATION] [] [b = ? or c = ?]
             delete x from `t` x where x.a = ? and b is null                      | [] [a] [b is null]
             delete from t                                                        | [] [] []
+            insert into t (id, a) values (?, ?) on conflict (id) do update set a = excluded.a          | [APPLICATION] [id] []
+            insert into t as x (a, id) values (1, ?) on conflict (id) do update set a = x.a + 1        | [COLUMNS] [id] [] own
+            insert into `t` (id, a, b) values (?, ?, ?) as n on duplicate key update a = n.a, b = values(b) | [APPLICATION, APPLICATION] [id] []
+            merge into t as x using (select cast(? as int) id, ? as a) as s on (x.id = s.id) when matched then update set a = s.a | [APPLICATION] [id] []
             """)
     void splitsAWrite(String sql, String expected) {
         Overwrite write = Objects.requireNonNull(parse(sql).overwrite());
@@ -91,6 +95,12 @@ class ParsedSqlTest {
                 "update t set a = ?; update u set a = ?",
                 "delete from t using u where u.id = t.id",
                 "insert into t values (?) on conflict (id) do update set a = ?",
+                "insert into t (id, a) values (?, ?), (?, ?) on conflict (id) do update set a = excluded.a",
+                "insert into t (id, a) values (?, ?) on conflict (id) do update set a = excluded.a where t.a < 5",
+                "insert into t (id, a) values (?, ?) on conflict on constraint c do update set a = excluded.a",
+                "insert into t (id, a) select ?, ? on conflict (id) do update set a = excluded.a",
+                "insert into t (a, id) values (?, ?) on duplicate key update a = values(a)",
+                "replace into t (id, a) values (?, ?)",
                 "merge into t using u on u.id = t.id when matched then delete",
                 "with gone as (delete from t returning *) select * from gone",
                 "{call restock(?)}"
@@ -106,9 +116,17 @@ class ParsedSqlTest {
     /** The server must get the chance to accept or reject any text. */
     @Test
     void parsesAnySequenceOfTokens() {
-        List<String> starts = List.of("select", "update t set", "delete from", "insert into", "with", "");
+        List<String> starts = List.of(
+                "select",
+                "update t set",
+                "delete from",
+                "insert into",
+                "insert into t (t) values (?) on",
+                "merge into t using (select",
+                "with",
+                "");
         String[] parts =
-                "select from where set for update of join on and or in between as case end cast t . , * = ( ) ? ; :: ' \" ` $$ /* 1"
+                "conflict duplicate when matched values select from where set for update of join on and or in between as case end cast t . , * = ( ) ? ; :: ' \" ` $$ /* 1"
                         .split(" ", -1);
         Random random = new Random(1);
         for (int round = 0; round < 20_000; round++) {
