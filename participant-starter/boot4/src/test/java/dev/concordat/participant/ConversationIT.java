@@ -501,6 +501,8 @@ class ConversationIT {
             assertThat(read.body()).isEqualTo("2");
             assertThat(failed.statusCode()).isEqualTo(409);
             assertThat(branches(failed)).isEmpty();
+            assertThat(at(other, "/stale", "5").headers().firstValue("Concordat-Call"))
+                    .hasValueSatisfying(decision -> assertThat(decision).endsWith(";conflict=version"));
             order("prepare");
             order("commit");
             assertThat(bank.notes()).containsExactly("a", "b");

@@ -2,6 +2,7 @@ package dev.concordat.participant.conflicts;
 
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.retry.TransientFailures;
+import dev.concordat.participant.tcc.TccBranch;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.springframework.boot.SpringBootConfiguration;
@@ -24,6 +25,9 @@ import org.springframework.web.context.request.WebRequest;
 @Import({ConflictsApplication.Calls.class, ConflictsApplication.Methods.class})
 class ConflictsApplication {
 
+    /** The body of a failed call, with any status. */
+    static final String ERROR = "error";
+
     @RestController
     static class Calls {
         private final List<Runnable> works = new CopyOnWriteArrayList<>();
@@ -40,7 +44,7 @@ class ConflictsApplication {
 
         /** No exception leaves the controller. */
         @PostMapping("/catching/{work}")
-        ResponseEntity<Void> runAndCatch(@PathVariable int work, WebRequest request) {
+        ResponseEntity<String> runAndCatch(@PathVariable int work, WebRequest request) {
             try {
                 run(work);
                 return ResponseEntity.ok().build();
@@ -50,16 +54,30 @@ class ConflictsApplication {
         }
 
         @ExceptionHandler(RuntimeException.class)
-        ResponseEntity<Void> respond(WebRequest request) {
+        ResponseEntity<String> respond(WebRequest request) {
             return ResponseEntity.status(Integer.parseInt(String.valueOf(request.getParameter("status"))))
-                    .build();
+                    .body(ERROR);
         }
     }
 
     static class Methods {
+        private volatile Runnable tryWork = () -> {};
+
         @Transactional
         public void local(Runnable work) {
             work.run();
+        }
+
+        @TccBranch(name = "reserve", cancel = "release")
+        @Transactional
+        public void reserve() {
+            tryWork.run();
+        }
+
+        void release() {}
+
+        void onTry(Runnable work) {
+            tryWork = work;
         }
 
         @Retryable(predicate = TransientFailures.class, delay = 0)

@@ -10,6 +10,9 @@ import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Propagation;
+import dev.concordat.participant.internal.transaction.branch.Order;
+import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
+import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
 import dev.concordat.participant.retry.TransientFailures;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
@@ -18,11 +21,21 @@ import dev.concordat.verification.support.Database;
 import jakarta.persistence.EntityManager;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.apache.ibatis.mapping.Environment;
+import org.apache.ibatis.session.Configuration;
+import org.apache.ibatis.session.SqlSessionFactoryBuilder;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,6 +44,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.mybatis.spring.SqlSessionTemplate;
+import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
+import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.http.HttpStatusCode;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -52,6 +69,7 @@ abstract class ConflictsContract {
     JdbcTemplate jdbc;
     private RestClient client;
     private ConflictsApplication.Methods methods;
+    private Ticket.Mapper mapper;
 
     abstract RunningNotes start(StubCoordinator coordinator);
 
@@ -68,10 +86,28 @@ abstract class ConflictsContract {
         service = start(coordinator);
         service.execute("create table seat (id int primary key, version int not null, sold int not null)");
         service.execute("insert into seat values (1, 0, 0), (2, 0, 0), (3, 0, 0)");
-        coordinator.respondWith(new VotingRounds(Map.of("stock", service)));
+        service.execute("create table ticket (id int primary key, sold int not null)");
+        service.execute("insert into ticket values (1, 0)");
+        coordinator.respondWith(this::decide);
         jdbc = service.bean(JdbcTemplate.class);
         client = service.bean(RestClient.Builder.class).build();
         methods = service.bean(ConflictsApplication.Methods.class);
+        Configuration myBatis = new Configuration(
+                new Environment("stock", new SpringManagedTransactionFactory(), service.bean(DataSource.class)));
+        myBatis.addMapper(Ticket.Mapper.class);
+        mapper = new SqlSessionTemplate(new SqlSessionFactoryBuilder().build(myBatis)).getMapper(Ticket.Mapper.class);
+    }
+
+    /** Also delivers a commit, so that the next buyer gets the row. */
+    private StubCoordinator.Response decide(StubCoordinator.Request request) {
+        StubCoordinator.Response response = new VotingRounds(Map.of("stock", service)).apply(request);
+        if (request.path().endsWith("/commit") && response.status() == 200) {
+            service.bean(ResourceRegistry.class).inDoubt().stream()
+                    .map(open -> open.branch())
+                    .filter(branch -> request.path().contains(branch.transaction().value()))
+                    .forEach(branch -> service.bean(PhaseTwo.class).executeNow(Order.COMMIT, branch));
+        }
+        return response;
     }
 
     @AfterEach
@@ -216,6 +252,144 @@ abstract class ConflictsContract {
                 .isInstanceOf(RestClientResponseException.class);
 
         assertThat(attempts).hasValue(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "sql, throwing, 500",
+        "sql, catching, 409",
+        "sql, catching, 200",
+        "mybatis, catching, 500",
+        "mybatis, throwing, 409",
+        "mybatis, throwing, 200",
+        "hibernate, throwing, 500",
+        "hibernate, catching, 409",
+        "hibernate, catching, 200"
+    })
+    void retriesOfRefusedUpdatesCountEveryBuyer(String library, String handler, int status) throws Exception {
+        int buyers = 3;
+        service.execute("update ticket set sold = 0");
+        AtomicInteger reads = new AtomicInteger();
+        Runnable awaitOtherReads = () -> {
+            reads.incrementAndGet();
+            await().pollInSameThread().pollDelay(Duration.ZERO).until(() -> reads.get() >= buyers);
+        };
+        Callable<Object> buy = Executors.callable(() ->
+                methods.retrying(() -> callAndCheck(handler, status, () -> methods.local(sale(library, awaitOtherReads)))));
+
+        try (ExecutorService threads = Executors.newFixedThreadPool(buyers)) {
+            for (Future<Object> purchase : threads.invokeAll(Collections.nCopies(buyers, buy))) {
+                purchase.get();
+            }
+        }
+
+        assertThat(service.query("select sold from ticket")).containsExactly("3");
+        assertThat(reads).hasValueGreaterThanOrEqualTo(2 * buyers - 1);
+    }
+
+    @Test
+    void refusalThatALocalTransactionCatchesIsTransientBehindASuccess() {
+        Throwable thrown = failureOf(() -> {
+            call(() -> methods.local(() -> assertThatThrownBy(this::loseUpdate)));
+            throw new IllegalStateException("the body has an error code");
+        });
+
+        assertThat(thrown).hasMessage("the body has an error code");
+        assertThat(TransientFailures.isTransient(thrown)).isTrue();
+    }
+
+    @Test
+    void conflictPassesAServiceThatTurnsItIntoAnErrorBody() {
+        Throwable thrown = failureOf(() -> callAndCheck("catching", 200, () -> call(this::failVersionCheck)));
+
+        assertThat(thrown).hasMessage(ConflictsApplication.ERROR);
+        assertThat(TransientFailures.isTransient(thrown)).isTrue();
+    }
+
+    @Test
+    void queryOutsideALocalTransactionOvercomesAConflict() {
+        Throwable thrown = failureOf(() -> call("catching", 409, () -> {
+            assertThatThrownBy(() -> methods.local(this::loseUpdate));
+            jdbc.queryForList("select sold from ticket");
+            throw new IllegalStateException("sold out");
+        }));
+
+        assertThat(thrown).isInstanceOf(RestClientResponseException.class);
+        assertThat(TransientFailures.isTransient(thrown)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"thrown, true", "replaced, true", "overcome, false"})
+    void refusalInATccTryIsTransient(String handling, boolean expected) {
+        methods.onTry(() -> {
+            try {
+                loseUpdate();
+            } catch (ConcurrencyFailureException refused) {
+                if (handling.equals("overcome")) {
+                    jdbc.queryForList("select sold from ticket");
+                }
+                throw handling.equals("thrown") ? refused : new IllegalStateException("not reserved");
+            }
+        });
+
+        Throwable thrown = failureOf(() -> call("catching", 409, methods::reserve));
+
+        assertThat(thrown).isInstanceOf(RestClientResponseException.class);
+        assertThat(TransientFailures.isTransient(thrown)).isEqualTo(expected);
+    }
+
+    @Test
+    void constantOfAStatusHandlerIsTransientOnlyAfterAConflict() {
+        RuntimeException constant = new IllegalStateException("not served");
+        Stream<Runnable> works = Stream.of(this::failVersionCheck, () -> {
+            throw new IllegalStateException("sold out");
+        });
+
+        Stream<Throwable> failures = works.map(work -> failureOf(() -> client.post()
+                .uri(url("throwing", 409, work))
+                .retrieve()
+                .onStatus(HttpStatusCode::isError, (request, response) -> {
+                    throw constant;
+                })
+                .toBodilessEntity()));
+
+        assertThat(failures.map(TransientFailures::isTransient)).containsExactly(true, false);
+        assertThat(constant).hasNoSuppressedExceptions();
+    }
+
+    /** Reads the count and writes it back. Hibernate writes during the local commit. */
+    private Runnable sale(String library, Runnable afterRead) {
+        return switch (library) {
+            case "sql" ->
+                () -> {
+                    int sold = Objects.requireNonNull(
+                            jdbc.queryForObject("select sold from ticket where id = 1", Integer.class));
+                    afterRead.run();
+                    jdbc.update("update ticket set sold = ? where id = 1", sold + 1);
+                };
+            case "mybatis" ->
+                () -> {
+                    int sold = mapper.sold();
+                    afterRead.run();
+                    mapper.save(sold + 1);
+                };
+            default ->
+                () -> {
+                    service.bean(EntityManager.class).find(Ticket.class, 1).sold++;
+                    afterRead.run();
+                };
+        };
+    }
+
+    private void loseUpdate() {
+        sale("sql", () -> service.execute("update ticket set sold = sold + 5")).run();
+    }
+
+    private void callAndCheck(String handler, int status, Runnable work) {
+        String body = client.post().uri(url(handler, status, work)).retrieve().body(String.class);
+        if (ConflictsApplication.ERROR.equals(body)) {
+            throw new IllegalStateException(body);
+        }
     }
 
     private Runnable conflict(String kind) {

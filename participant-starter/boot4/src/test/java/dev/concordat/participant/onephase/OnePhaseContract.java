@@ -18,6 +18,7 @@ import dev.concordat.participant.internal.transaction.branch.Order;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
 import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
+import dev.concordat.participant.retry.TransientFailures;
 import dev.concordat.participant.testapp.Letter;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.BranchesHeader;
@@ -240,7 +241,8 @@ abstract class OnePhaseContract {
         assertThatThrownBy(() -> call.get(1, TimeUnit.MINUTES))
                 .cause()
                 .isInstanceOf(UnknownOutcomeException.class)
-                .hasMessageContaining("concordat_fence");
+                .hasMessageContaining("concordat_fence")
+                .doesNotMatch(new TransientFailures());
         assertThat(counted("unknown")).isEqualTo(before + 1);
         // Only a synchronization of the method's own local transaction runs without an outcome.
         assertThat(statuses)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.retry.TransientFailures;
 import dev.concordat.protocol.internal.OnePhase;
 import dev.concordat.verification.support.PostgresServer;
 import java.io.IOException;
@@ -41,7 +42,24 @@ class PostgresOnePhaseIT extends OnePhaseContract {
                         style == Style.JDBC
                                 ? GlobalTransactionAbortedException.class
                                 : DataIntegrityViolationException.class)
-                .hasMessageContaining("seat_n_key");
+                .hasMessageContaining("seat_n_key")
+                .doesNotMatch(new TransientFailures());
+
+        assertThat(rows()).isZero();
+        assertThat(coordinator.decisions()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void conflictAtTheCommitIsTransient(Style style) {
+        plain.execute("create or replace function collide() returns trigger language plpgsql"
+                + " as 'begin raise serialization_failure; end';"
+                + " drop table if exists contested; create table contested (n int);"
+                + " create constraint trigger late after insert on contested initially deferred"
+                + " for each row execute function collide()");
+
+        assertThatThrownBy(() -> write(style, () -> jdbc.update("insert into contested values (1)")))
+                .matches(new TransientFailures());
 
         assertThat(rows()).isZero();
         assertThat(coordinator.decisions()).isEmpty();

@@ -1,6 +1,7 @@
 package dev.concordat.participant.testapp;
 
 import java.util.concurrent.Callable;
+import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -58,6 +59,11 @@ public class NotesController {
     public void writeThenFail(@PathVariable("text") String text) {
         notes.write(text);
         throw new ResponseStatusException(HttpStatus.CONFLICT, "too bad");
+    }
+
+    @PostMapping("/stale")
+    public void stale() {
+        throw new ResponseStatusException(HttpStatus.CONFLICT, "stale", new OptimisticLockingFailureException("stale"));
     }
 
     @PostMapping("/write-then-crash/{text}")

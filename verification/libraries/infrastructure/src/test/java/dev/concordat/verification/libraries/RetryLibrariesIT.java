@@ -2,14 +2,20 @@ package dev.concordat.verification.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Named.named;
 
 import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.TurnFailure;
+import dev.concordat.participant.internal.transaction.branch.AbortCode;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.retry.TransientFailures;
 import dev.failsafe.Failsafe;
 import io.github.resilience4j.retry.Retry;
 import io.github.resilience4j.retry.RetryConfig;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -17,13 +23,16 @@ import org.jdbi.v3.core.Jdbi;
 import org.jooq.DSLContext;
 import org.jooq.SQLDialect;
 import org.jooq.impl.DSL;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.core.retry.RetryPolicy;
 import org.springframework.core.retry.RetryTemplate;
+import org.springframework.dao.ConcurrencyFailureException;
 
 /** The starter recognizes retry libraries and transaction callbacks by their stack frames, which an upgrade can rename. */
 @Tag("slow")
@@ -92,6 +101,35 @@ class RetryLibrariesIT extends ShopFixture {
                 .hasMessage("sold out");
 
         assertThat(attempts).hasValue(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "conflict, , true",
+        "conflict, SUSPEND, true",
+        "conflict, ABORT_SAGA, false",
+        "lost call, SUSPEND, true",
+        "lost call, ABORT_SAGA, false"
+    })
+    void sagaIsRetriedUnlessItsEarlierTurnsAreLost(String failure, @Nullable TurnFailure onFailure, boolean expected) {
+        GlobalTransactionOptions begin = GlobalTransactionOptions.DEFAULTS.withSaga();
+        GlobalTransactionOptions turn = onFailure == null
+                ? begin
+                : GlobalTransactionOptions.DEFAULTS
+                        .withResume(global.execute(
+                                begin, saga -> Objects.requireNonNull(saga).suspend()))
+                        .withOnFailure(onFailure);
+
+        Throwable thrown = catchThrowable(() -> global.execute(turn, saga -> {
+            if (failure.equals("conflict")) {
+                local.executeWithoutResult(status -> jdbc.execute("do 'begin raise serialization_failure; end'"));
+            }
+            BranchScope.current().orElseThrow().branches().setRollbackOnly(AbortCode.LOST_CALL, "no response");
+            return true;
+        }));
+
+        assertThat(thrown).isInstanceOfAny(ConcurrencyFailureException.class, GlobalTransactionAbortedException.class);
+        assertThat(TransientFailures.isTransient(thrown)).isEqualTo(expected);
     }
 
     @ParameterizedTest

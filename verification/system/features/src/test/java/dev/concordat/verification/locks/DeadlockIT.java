@@ -9,6 +9,7 @@ import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Prepare;
+import dev.concordat.participant.retry.TransientFailures;
 import dev.concordat.verification.probe.UnseenClient;
 import dev.concordat.verification.site.SharedServers;
 import java.time.Duration;
@@ -83,7 +84,10 @@ class DeadlockIT {
             between.run();
             ledgers.post(2 - (number + 1) % size, "/add/" + account);
         });
-        assertThat(round.failures()).singleElement().isInstanceOf(GlobalDeadlockException.class);
+        assertThat(round.failures())
+                .singleElement()
+                .isInstanceOf(GlobalDeadlockException.class)
+                .matches(new TransientFailures());
         await().untilAsserted(() -> assertThat(IntStream.range(0, 3)
                         .map(service -> ledgers.balance(service, account))
                         .sum())

@@ -21,38 +21,11 @@ public final class ConflictExceptions {
 
     private ConflictExceptions() {}
 
-    /** Is attached as a suppressed exception, because applications depend on the type of a driver's or client's own. */
-    private static final class ConflictMark extends Exception {
-
-        private static final long serialVersionUID = 1L;
-
-        private final Conflict conflict;
-
-        ConflictMark(Conflict conflict) {
-            super("Conflict with a concurrent transaction: " + conflict.wireName(), null, false, false);
-            this.conflict = conflict;
-        }
-    }
-
-    /** Lets {@link #find} recognize the exception of a resource or a client. */
-    public static void mark(Throwable failure, Conflict conflict) {
-        if (Causes.findSuppressed(failure, ConflictMark.class).findAny().isEmpty()) {
-            failure.addSuppressed(new ConflictMark(conflict));
-        }
-    }
-
-    /** Returns the conflict that the exception or one of its causes reports. */
+    /** Returns the conflict that the type of the exception or of one of its causes reports. */
     public static Optional<Conflict> find(@Nullable Throwable thrown) {
-        return Causes.findSuppressed(thrown, ConflictMark.class)
-                .map(mark -> mark.conflict)
-                .findFirst()
-                .or(() -> Causes.of(thrown).stream()
-                        .filter(ConflictExceptions::isVersionCheck)
-                        .findAny()
-                        .map(any -> Conflict.VERSION))
-                .or(() -> Causes.find(thrown, ConcurrencyFailureException.class)
-                        .findAny()
-                        .map(any -> Conflict.OTHER));
+        return Causes.of(thrown).stream().anyMatch(ConflictExceptions::isVersionCheck)
+                ? Optional.of(Conflict.VERSION)
+                : Causes.find(thrown, ConcurrencyFailureException.class).findAny().map(any -> Conflict.OTHER);
     }
 
     private static boolean isVersionCheck(Throwable thrown) {

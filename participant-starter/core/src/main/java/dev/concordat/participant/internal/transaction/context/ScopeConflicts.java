@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.transaction.context;
 
+import dev.concordat.participant.internal.support.ExceptionMap;
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.Conflict;
 import dev.concordat.participant.internal.transaction.branch.ConflictReport;
@@ -29,6 +30,7 @@ public final class ScopeConflicts {
 
     private final BranchScope scope;
     private final List<Open> open = new CopyOnWriteArrayList<>();
+    private final ExceptionMap<Conflict> marked = new ExceptionMap<>();
     private volatile @Nullable Conflict finalConflict;
     private volatile boolean independentCommit;
 
@@ -38,8 +40,13 @@ public final class ScopeConflicts {
 
     /** Records that a resource has failed with this exception because of a conflict. */
     public void record(Conflict conflict, Throwable failure) {
-        ConflictExceptions.mark(failure, conflict);
+        mark(failure, conflict);
         recordLocal(conflict);
+    }
+
+    /** Lets the exception of a resource or a client show its conflict in this scope, whatever work follows it. */
+    public void mark(Throwable failure, Conflict conflict) {
+        marked.computeIfAbsent(failure, () -> conflict);
     }
 
     /** Records the exception of local work, which the application may yet catch. */
@@ -96,13 +103,19 @@ public final class ScopeConflicts {
     }
 
     /** Passes the end of an independent global transaction to the scopes that this thread has suspended for it. */
-    public static void reportToSuspended(ConflictReport report) {
-        ThreadBinding.forEachScope(outer -> outer.conflicts().onResponse(report, Thread.currentThread(), report));
+    public static void reportToSuspended(ConflictReport report, @Nullable Throwable thrown) {
+        Conflict conflict = report.conflict();
+        ThreadBinding.forEachScope(outer -> {
+            outer.conflicts().onResponse(report, Thread.currentThread(), report);
+            if (thrown != null && conflict != null) {
+                outer.conflicts().mark(thrown, conflict);
+            }
+        });
     }
 
-    /** Returns what the response of a call reports. A success has overcome its open conflicts, unless it cannot commit. */
-    public ConflictReport report(boolean mayCommit) {
-        return new ConflictReport(mayCommit ? finalConflict : explain(null).orElse(null), independentCommit);
+    /** Returns what the response of a call reports. A success may have an error in its body, so it reports an open conflict too. */
+    public ConflictReport report() {
+        return new ConflictReport(explain(null).orElse(null), independentCommit);
     }
 
     /** Returns the conflict that explains the scope's failure; {@code thrown} is its exception, if known. */
@@ -116,9 +129,11 @@ public final class ScopeConflicts {
                 .or(() -> open.stream().map(Open::conflict).findFirst());
     }
 
-    /** A version check also fails on a row that this transaction has already prepared, and would do so in every attempt. */
-    private Optional<Conflict> conflictIn(@Nullable Throwable thrown) {
-        return ConflictExceptions.find(thrown)
+    /** Returns the conflict that the exception or one of its causes shows. */
+    public Optional<Conflict> conflictIn(@Nullable Throwable thrown) {
+        // A version check also fails on a row that this transaction has already prepared, in every attempt.
+        return marked.find(thrown)
+                .or(() -> ConflictExceptions.find(thrown))
                 .filter(conflict ->
                         conflict != Conflict.VERSION || scope.failureHint().isEmpty());
     }

@@ -100,7 +100,7 @@ public final class IncomingCall {
     private String failureParameters() {
         CalleeFailure explained = failure;
         return (explained == null ? "" : explained.format())
-                + scope.conflicts().report(explained == null).format();
+                + scope.conflicts().report().format();
     }
 
     /** A plain REST caller may be outside the system, so it gets a cause only if the call aborts its transaction. */

@@ -3,42 +3,48 @@ package dev.concordat.participant.internal.transaction.initiator;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.participant.internal.support.Causes;
-import java.util.List;
+import dev.concordat.participant.internal.support.ExceptionMap;
+import java.util.Map;
+import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * States whether the transaction that an exception has ended can be retried. It is attached as a suppressed exception, because the
- * caller must get the application's own.
- */
-public final class RetryVerdict extends Exception {
+/** States whether the transaction that an exception has ended can be retried. Thread-safe. */
+public final class RetryVerdict {
 
-    private static final long serialVersionUID = 1L;
+    /** Static, because retry libraries create the predicate themselves. */
+    private static final ExceptionMap<RetryVerdict> VERDICTS = new ExceptionMap<>();
 
-    /** An enclosing transaction may change it, and so may a later one that throws the same instance. */
-    private volatile boolean retry;
+    /** Concurrent transactions may end with one instance, such as a constant of the application. */
+    private final Map<Thread, Boolean> byThread = new WeakHashMap<>(2);
 
-    private RetryVerdict(boolean retry) {
-        super(null, null, false, false);
-        this.retry = retry;
-    }
+    /** The verdict for any other thread, such as one that receives the exception from a future. */
+    private boolean alwaysRetry = true;
 
-    @Override
-    public String getMessage() {
-        return retry
-                ? "The global transaction has aborted, and a retry may succeed"
-                : "The global transaction must not be retried";
-    }
+    private RetryVerdict() {}
 
     /** Implements the public predicate. Without a verdict, only an abort exception shows that nothing has committed. */
     public static boolean allowsRetry(@Nullable Throwable thrown) {
         return !hasUnknownOutcome(thrown)
-                && Causes.findSuppressed(thrown, RetryVerdict.class)
-                        .findFirst()
-                        .map(verdict -> verdict.retry)
-                        .orElseGet(() -> isTransientAbort(thrown));
+                && VERDICTS.find(thrown).map(RetryVerdict::isRetry).orElseGet(() -> isTransientAbort(thrown));
     }
 
-    private static boolean hasUnknownOutcome(@Nullable Throwable thrown) {
+    /** Replaces the verdict of an inner transaction. The causes get it too, because libraries unwrap exceptions. */
+    static void record(Throwable thrown, boolean retry) {
+        for (Throwable cause : Causes.of(thrown)) {
+            VERDICTS.computeIfAbsent(cause, RetryVerdict::new).set(retry);
+        }
+    }
+
+    private synchronized void set(boolean retry) {
+        byThread.put(Thread.currentThread(), retry);
+        alwaysRetry &= retry;
+    }
+
+    private synchronized boolean isRetry() {
+        return byThread.getOrDefault(Thread.currentThread(), alwaysRetry);
+    }
+
+    static boolean hasUnknownOutcome(@Nullable Throwable thrown) {
         return Causes.find(thrown, UnknownOutcomeException.class).findAny().isPresent()
                 || Causes.findSuppressed(thrown, UnknownOutcomeException.class)
                         .findAny()
@@ -50,17 +56,5 @@ public final class RetryVerdict extends Exception {
                 .findFirst()
                 .filter(GlobalTransactionAbortedException::isTransient)
                 .isPresent();
-    }
-
-    /** Leaves the exception unchanged if {@link #allowsRetry} already has this result. */
-    static void attach(Throwable thrown, boolean retry) {
-        Causes.findSuppressed(thrown, RetryVerdict.class).forEach(earlier -> earlier.retry = retry);
-        // An exception may have disabled suppression, and then one of its causes takes the verdict.
-        List<Throwable> causes = hasUnknownOutcome(thrown) ? List.of() : Causes.of(thrown);
-        for (Throwable cause : causes) {
-            if (allowsRetry(thrown) != retry) {
-                cause.addSuppressed(new RetryVerdict(retry));
-            }
-        }
     }
 }

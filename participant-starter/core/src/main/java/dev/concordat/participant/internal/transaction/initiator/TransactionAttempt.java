@@ -40,19 +40,20 @@ final class TransactionAttempt {
             onFailure(thrown);
             throw thrown;
         }
-        ScopeConflicts.reportToSuspended(new ConflictReport(null, hasCommittedWork(false)));
+        ScopeConflicts.reportToSuspended(new ConflictReport(null, hasCommittedWork(false)), null);
         return result;
     }
 
     private void onFailure(Throwable thrown) {
-        boolean aborted = scope == null || isAborted(scope, thrown);
+        boolean aborted = scope == null || (isAborted(scope, thrown) && !RetryVerdict.hasUnknownOutcome(thrown));
         boolean committed = hasCommittedWork(aborted);
         // An aborted saga cannot be resumed again.
-        boolean repeatable = options.resume() == null || options.onFailure() == TurnFailure.SUSPEND;
-        Conflict conflict = aborted && repeatable ? conflictOf(thrown).orElse(null) : null;
-        RetryVerdict.attach(
-                thrown, aborted && !committed && (conflict != null || RetryVerdict.isTransientAbort(thrown)));
-        ScopeConflicts.reportToSuspended(new ConflictReport(conflict, committed));
+        boolean repeatable =
+                aborted && (scope == null || options.resume() == null || options.onFailure() == TurnFailure.SUSPEND);
+        Conflict conflict = repeatable ? conflictOf(thrown).orElse(null) : null;
+        RetryVerdict.record(
+                thrown, repeatable && !committed && (conflict != null || RetryVerdict.isTransientAbort(thrown)));
+        ScopeConflicts.reportToSuspended(new ConflictReport(conflict, committed), thrown);
     }
 
     /** An unknown outcome counts as a commit. */
@@ -76,11 +77,12 @@ final class TransactionAttempt {
     }
 
     private Optional<Conflict> conflictOf(Throwable thrown) {
+        if (scope == null) {
+            return ConflictExceptions.find(thrown);
+        }
         // If the scope has requested its commit, it had overcome its conflicts.
-        return scope == null
-                        || (isAbortOf(scope, thrown)
-                                && scope.branches().rollbackCause().isEmpty())
-                ? ConflictExceptions.find(thrown)
+        return isAbortOf(scope, thrown) && scope.branches().rollbackCause().isEmpty()
+                ? scope.conflicts().conflictIn(thrown)
                 : scope.conflicts().explain(thrown);
     }
 }

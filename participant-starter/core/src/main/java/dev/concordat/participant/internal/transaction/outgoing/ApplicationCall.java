@@ -2,7 +2,6 @@ package dev.concordat.participant.internal.transaction.outgoing;
 
 import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.Conflict;
-import dev.concordat.participant.internal.transaction.context.ConflictExceptions;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -96,7 +95,7 @@ public final class ApplicationCall {
 
     /** Lets the call's exception show its conflict, even if the application makes other calls before it throws it again. */
     public void markConflict(Throwable failure) {
-        conflict().ifPresent(conflict -> ConflictExceptions.mark(failure, conflict));
+        conflict().ifPresent(conflict -> exchanges.getLast().scope().conflicts().mark(failure, conflict));
     }
 
     /** Records the status that the application receives. */

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.transaction.initiator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.concordat.participant.GlobalTransactionAbortedException;
@@ -21,7 +22,9 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,7 +58,7 @@ class RetryVerdictTest {
     void callsConflictAllowsARetryOfTheUnchangedException(String kind) {
         Throwable thrown = fail(() -> call(409, ";conflict=" + kind));
 
-        assertThat(thrown).isSameAs(own);
+        assertThat(thrown).isSameAs(own).hasNoSuppressedExceptions();
         assertThat(RetryVerdict.allowsRetry(thrown)).isTrue();
         assertThat(RetryVerdict.allowsRetry(new CompletionException(thrown))).isTrue();
     }
@@ -72,7 +75,6 @@ class RetryVerdictTest {
         Throwable thrown = fail(() -> call(409, parameters));
 
         assertThat(RetryVerdict.allowsRetry(thrown)).isFalse();
-        assertThat(thrown).hasNoSuppressedExceptions();
     }
 
     @ParameterizedTest
@@ -197,13 +199,46 @@ class RetryVerdictTest {
     }
 
     @Test
-    void causeTakesTheVerdictOfAnExceptionWithoutSuppression() {
+    void sharedExceptionKeepsTheVerdictOfEachThread() {
+        fail(() -> call(404, ""));
+
+        assertThat(onAnotherThread(() -> RetryVerdict.allowsRetry(fail(() -> call(500, CONFLICT)))))
+                .isTrue();
+        assertThat(RetryVerdict.allowsRetry(own)).isFalse();
+        assertThat(onAnotherThread(() -> RetryVerdict.allowsRetry(own))).isFalse();
+    }
+
+    @Test
+    void anotherThreadGetsTheVerdict() {
+        assertThat(RetryVerdict.allowsRetry(onAnotherThread(() -> fail(() -> call(500, CONFLICT)))))
+                .isTrue();
+    }
+
+    @Test
+    void exceptionWithoutSuppressionAllowsARetry() {
         Throwable thrown = catchThrowable(() -> run(DEFAULTS, () -> {
             call(500, CONFLICT);
-            throw new RuntimeException("light", own, false, false) {};
+            throw new RuntimeException("light", null, false, false) {};
         }));
 
         assertThat(RetryVerdict.allowsRetry(thrown)).isTrue();
+    }
+
+    @Test
+    void exceptionOfAnInnerTransactionShowsItsConflictAfterAnotherCall() {
+        Throwable thrown = fail(() -> {
+            assertThatThrownBy(() -> run(INDEPENDENT, () -> {
+                call(500, CONFLICT);
+                throw own;
+            }));
+            call(200, "");
+        });
+
+        assertThat(RetryVerdict.allowsRetry(thrown)).isTrue();
+    }
+
+    private static <T> T onAnotherThread(Supplier<T> work) {
+        return CompletableFuture.supplyAsync(work, Thread::startVirtualThread).join();
     }
 
     private Throwable fail(Runnable work) {

@@ -13,6 +13,7 @@ import dev.concordat.participant.internal.jdbc.lostupdate.StatementGuard;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.ErrorHandling;
 import dev.concordat.participant.internal.transaction.context.LocalTransactions;
+import dev.concordat.participant.internal.transaction.context.TccCalls;
 import dev.concordat.participant.internal.transaction.guard.Guards;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -166,6 +167,10 @@ final class StatementInterceptor {
         LocalBranch current = transaction.branch();
         if (current == null) {
             unenlisted.onStatementSuccess(written, lastSql);
+            // An audit record does not overcome a conflict.
+            if (!transaction.isIndependent() || TccCalls.current().isPresent()) {
+                BranchScope.current().ifPresent(scope -> scope.conflicts().onWork());
+            }
             return;
         }
         current.afterStatement();
@@ -193,6 +198,9 @@ final class StatementInterceptor {
     Exception onFailure(SQLException e, DriverView.State before) throws SQLException {
         LocalBranch current = transaction.branch();
         if (current == null) {
+            SqlConflicts.find(e)
+                    .ifPresent(conflict ->
+                            BranchScope.current().ifPresent(scope -> scope.conflicts().record(conflict, e)));
             return unenlisted.onStatementFailure(e);
         }
         if (current instanceof HeldWork work) {
