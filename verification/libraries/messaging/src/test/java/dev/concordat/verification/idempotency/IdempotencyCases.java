@@ -795,16 +795,10 @@ abstract class IdempotencyCases {
         assertThat(List.of(payAsJob(), payAs("ada"), payAsGuest())).containsOnly(1);
     }
 
+    /** Releases before 0.13.0 stored no owner for the user of a servlet request, as for a job. */
     @Test
-    void olderResultWithoutAnOwnerMatchesNoUser() throws Exception {
-        payAsJob();
-        jdbc.update(
-                "update concordat_idempotency set result = replace(result, ?, '') where idempotency_key = ?",
-                ",\"shared\":true",
-                key);
-
-        assertThatThrownBy(() -> payAs("ada")).hasMessageContaining("an older starter has not stored");
-        assertThat(List.of(payAsGuest(), payAsJob(), runs.get())).containsOnly(1);
+    void resultWithoutAnOwnerMatchesTheUserOfARequest() throws Exception {
+        assertThat(List.of(payAsJob(), payInRequestOf("ada"))).containsOnly(1);
     }
 
     @Test
@@ -890,6 +884,22 @@ abstract class IdempotencyCases {
                 .hasMessageContaining("Jwt has no name");
         assertThat(payWithToken(Map.of("azp", "shop", "email", "ada", "scope", "pay")))
                 .isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"client_id", "email"})
+    void tokenWithoutASubjectRepeatsACallThatAnOlderReleaseHasStored(String claim) throws Exception {
+        payAsJob();
+        String owner = "\"owner\":{\"hash\":\"df3f619804a92fdb4057192dc43dd748ea778adc52bc498ce80524c014b81119\","
+                + "\"unnamedType\":\"org.springframework.security.oauth2.jwt.Jwt\"},";
+        jdbc.update(
+                "update concordat_idempotency set result = replace(result, ?, ?) where idempotency_key = ?",
+                "\"request\":{",
+                "\"request\":{" + owner,
+                key);
+
+        assertThat(payWithToken(Map.of(claim, "shop"))).isOne();
+        assertThatThrownBy(() -> payAs("ada")).hasMessageContaining("Jwt has no name");
     }
 
     @Test

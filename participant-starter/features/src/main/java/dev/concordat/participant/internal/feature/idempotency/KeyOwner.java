@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param hash of the user's name, of a token's client, or of the principal's fields
  * @param unnamedType the class of a principal that has no name
- * @param claims the hash of a client's other claims, which may or may not show another user of that client
+ * @param claims the hash of the other claims of a JWT without a subject, which may or may not show another user of its client
  */
 record KeyOwner(
         String hash, @Nullable String unnamedType, @Nullable String claims) {
@@ -21,6 +21,9 @@ record KeyOwner(
 
     /** The hash of no parts equals that of no name. */
     private static final KeyOwner GUEST = new KeyOwner(Fingerprint.hash(Stream.empty()), null, null);
+
+    /** What releases before 0.13.0 have stored for every JWT without a subject. */
+    private static final String ANY_TOKEN = Fingerprint.hash(Stream.of(SimpleValues.ABSENT));
 
     static KeyOwner of(Users.User user, Entities entities) {
         return switch (user) {
@@ -42,19 +45,7 @@ record KeyOwner(
         String hash = graph.hash(field -> true);
         return token.flatMap(claims -> claims.client().map(client -> Stream.of(claims.issuer(), client)))
                 .map(client -> new KeyOwner(Fingerprint.hash(client), null, hash))
-                .orElseGet(() -> new KeyOwner(hash, type, null));
-    }
-
-    /**
-     * Throws unless this user may have a result that does not state whose it is. Such a result is a guest's in an application
-     * without users, and otherwise may be anyone's.
-     */
-    void requireMatchOfUnknownOwner() {
-        if (!equals(GUEST)) {
-            throw new IllegalStateException("This call has not committed, because its idempotency key was already used,"
-                    + " and an older starter has not stored whether by this user. Check whether the earlier call"
-                    + " was this user's, and if not, use another key");
-        }
+                .orElseGet(() -> new KeyOwner(hash, type, token.isPresent() ? hash : null));
     }
 
     /**
@@ -63,6 +54,9 @@ record KeyOwner(
      * @throws IllegalStateException if they may be one user, whose work must not run twice
      */
     boolean differsFrom(KeyOwner other) {
+        if (claims != null && other.hash.equals(ANY_TOKEN)) {
+            return false;
+        }
         if (hash.equals(other.hash)) {
             if (!Objects.equals(claims, other.claims)) {
                 throw ambiguous(Payloads.JWT);

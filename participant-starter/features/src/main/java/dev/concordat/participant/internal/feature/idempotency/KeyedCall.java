@@ -33,23 +33,16 @@ record KeyedCall(
 
     /** Returns what is stored with the result, for comparing later calls. */
     StoredResults.Request request() {
-        return new StoredResults.Request(
-                arguments.afterCall(), arguments.fieldNames(), origin, owner, owner == null ? true : null);
+        return new StoredResults.Request(arguments.afterCall(), arguments.fieldNames(), origin, owner);
     }
 
-    /** Whether the row has the result of another user. A shared one matches every caller. */
+    /** Whether the row has the result of another user. One without an owner matches every caller. */
     boolean isOfAnotherUser(KeyTable.Row row) {
         if (owner == null || row.result() == null) {
             return false;
         }
         StoredResults.Request first = StoredResults.request(row.result());
-        if (first != null && first.owner() != null) {
-            return owner.differsFrom(first.owner());
-        }
-        if (first == null || first.shared() == null) {
-            owner.requireMatchOfUnknownOwner();
-        }
-        return false;
+        return first != null && first.owner() != null && owner.differsFrom(first.owner());
     }
 
     /** Rejects this call unless it repeats the one that has the key. */

@@ -65,14 +65,12 @@ final class StoredResults {
      * @param arguments the accepted hashes, see {@link Fingerprint}
      * @param fields the names of the fields that the arguments had
      * @param owner absent if the key belongs to no user
-     * @param shared true if every caller may have the result. An older starter stores neither this nor an owner for a guest
      */
     record Request(
             List<String> arguments,
             @Nullable List<String> fields,
             @Nullable Origin origin,
-            @Nullable KeyOwner owner,
-            @Nullable Boolean shared) {}
+            @Nullable KeyOwner owner) {}
 
     /** The status and headers of a {@code ResponseEntity}, which Jackson cannot create. */
     record ResponseHead(int status, Map<String, List<String>> headers) {}

@@ -202,7 +202,6 @@ class IdempotencyFormatTest {
                 List.of("hash"),
                 List.of("Deposit.cents"),
                 new Origin("bank", "com.example.Bank", "pay", "1", "lambda"),
-                null,
                 null);
         String stored = golden.getProperty("result");
 
@@ -224,21 +223,12 @@ class IdempotencyFormatTest {
                         "guest",
                         new Users.Guest())
                 .forEach((name, user) -> {
-                    var request =
-                            new StoredResults.Request(List.of("hash"), null, null, KeyOwner.of(user, ENTITIES), null);
+                    var request = new StoredResults.Request(List.of("hash"), null, null, KeyOwner.of(user, ENTITIES));
                     String stored = owners.getProperty("owner." + name);
 
                     assertThat(results.write(TRANSACTION, null, request)).isEqualTo(stored);
                     assertThat(StoredResults.request(stored)).isEqualTo(request);
                 });
-    }
-
-    @Test
-    void sharedResultIsStable() {
-        var request = new StoredResults.Request(List.of("hash"), null, null, null, true);
-
-        assertThat(results.write(TRANSACTION, null, request)).isEqualTo(owners.getProperty("shared"));
-        assertThat(StoredResults.request(owners.getProperty("shared"))).isEqualTo(request);
     }
 
     @Test
