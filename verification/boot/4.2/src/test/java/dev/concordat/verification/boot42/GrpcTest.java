@@ -200,6 +200,13 @@ class GrpcTest {
                         .isEmpty());
     }
 
+    @Test
+    void aHandlerDoesNotCountAsTheApplicationsOwnWork() {
+        String joined = global.execute(transaction -> call(channel, "remote"));
+
+        assertThat(List.of(joined, call(channel, "remote"))).containsOnly("true");
+    }
+
     @ParameterizedTest
     @CsvSource({"deadlock, true", "version, true", "thrown, false", "error, false"})
     void onlyAConflictIsTransient(String request, boolean expected) {

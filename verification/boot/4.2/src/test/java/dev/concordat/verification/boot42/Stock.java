@@ -1,6 +1,7 @@
 package dev.concordat.verification.boot42;
 
 import dev.concordat.participant.GlobalTransactionContext;
+import dev.concordat.participant.internal.transaction.context.RemoteCaller;
 import dev.concordat.verification.support.TextMethods;
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
@@ -114,6 +115,7 @@ class Stock implements BindableService {
                         .withCause(new OptimisticLockingFailureException("planned"))
                         .asException());
             case "async" -> executor.execute(add);
+            case "remote" -> respond(response, String.valueOf(RemoteCaller.isPresent()));
             case "ping" -> respond(response, "pong");
             case "endless" -> response.onNext("first");
             case "rolled-back" ->

@@ -20,6 +20,8 @@ import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.participant.UnstorableResultException;
 import dev.concordat.participant.internal.feature.idempotency.KeyDatabase;
 import dev.concordat.participant.internal.spring.properties.IdempotencyProperties;
+import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.RemoteCaller;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.test.ConcordatTest;
@@ -783,6 +785,19 @@ abstract class IdempotencyCases {
     void userDoesNotGetAGuestsResult() {
         assertThat(List.of(payAsGuest(), payAs("ada"), payAsGuest(), payAs("ada")))
                 .containsExactly(1, 2, 1, 2);
+    }
+
+    @Test
+    void remoteCallerWithoutAUserIsAGuest() throws Exception {
+        payAs("ada");
+
+        Future<Receipt> remote = threads.submit(() -> {
+            try (BranchScope.Binding caller = RemoteCaller.bind()) {
+                return pay();
+            }
+        });
+
+        assertThat(List.of(remote.get().run(), payAsGuest())).containsOnly(2);
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.feature.json.ExactJson;
 import dev.concordat.participant.internal.spring.annotation.TypedCallback;
 import dev.concordat.participant.internal.spring.settings.InvalidSettingException;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.RemoteCaller;
 import dev.concordat.participant.internal.transaction.demarcation.CallPlan;
 import dev.concordat.participant.internal.transaction.demarcation.TransactionFeature;
 import dev.concordat.protocol.TransactionId;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -143,7 +145,10 @@ public final class IdempotentTransactions implements TransactionFeature {
     private @Nullable KeyOwner owner(GlobalTransactionOptions options) {
         return options.sharedIdempotencyKey()
                 ? null
-                : users.current().map(user -> KeyOwner.of(user, entities)).orElse(null);
+                : users.current()
+                        .or(() -> RemoteCaller.isPresent() ? Optional.of(new Users.Guest()) : Optional.empty())
+                        .map(user -> KeyOwner.of(user, entities))
+                        .orElse(null);
     }
 
     private Fingerprint fingerprint(GlobalTransactionOptions options) {

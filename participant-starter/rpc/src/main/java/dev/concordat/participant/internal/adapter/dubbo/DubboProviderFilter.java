@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.transaction.branch.AbortCode;
 import dev.concordat.participant.internal.transaction.branch.CallParameters;
 import dev.concordat.participant.internal.transaction.context.BranchScope;
 import dev.concordat.participant.internal.transaction.context.CapturedContext;
+import dev.concordat.participant.internal.transaction.context.RemoteCaller;
 import dev.concordat.participant.internal.transaction.context.TaskResult.Delivery;
 import dev.concordat.participant.internal.transaction.incoming.CallRejectedException;
 import dev.concordat.participant.internal.transaction.incoming.HolderLocator;
@@ -65,7 +66,7 @@ public final class DubboProviderFilter implements Filter {
         }
         DubboAttachments received = DubboAttachments.takeFrom(invocation.getObjectAttachments());
         DubboAttachments.removeFrom(RpcContext.getServerAttachment().getObjectAttachments());
-        try {
+        try (BranchScope.Binding caller = RemoteCaller.bind()) {
             Optional<IncomingCall> call = open(found, received, invocation);
             if (call.isEmpty()) {
                 try (BranchScope.Binding binding = bindWithoutCall(received)) {

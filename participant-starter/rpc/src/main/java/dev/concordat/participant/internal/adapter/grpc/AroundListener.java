@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.adapter.grpc;
 
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.RemoteCaller;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.ServerCall;
 import java.util.function.Consumer;
@@ -21,7 +22,8 @@ class AroundListener<Q> extends SimpleForwardingServerCallListener<Q> {
      */
     public static <Q> ServerCall.Listener<Q> ofPlainCall(ServerCall.Listener<Q> handler) {
         return new AroundListener<>(handler, callback -> {
-            try (BranchScope.Binding binding = BranchScope.current().isEmpty() ? BranchScope.bindNone() : () -> {}) {
+            try (BranchScope.Binding caller = RemoteCaller.bind();
+                    BranchScope.Binding binding = BranchScope.current().isEmpty() ? BranchScope.bindNone() : () -> {}) {
                 callback.run();
             }
         });

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.adapter.grpc;
 
 import dev.concordat.participant.internal.transaction.context.BranchScope;
+import dev.concordat.participant.internal.transaction.context.RemoteCaller;
 import dev.concordat.participant.internal.transaction.incoming.IncomingCall;
 import dev.concordat.participant.internal.transaction.incoming.Problem;
 import dev.concordat.participant.internal.transaction.incoming.RefusalLog;
@@ -137,7 +138,7 @@ final class BranchServerCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         }
         setCallbackThread(Thread.currentThread());
         BranchScope.Binding binding = call.scope().bind();
-        try {
+        try (BranchScope.Binding caller = RemoteCaller.bind()) {
             callback.run();
         } catch (RuntimeException | Error e) {
             // gRPC would close the call without the trailers, and the caller could not rule out prepared work.

@@ -126,6 +126,12 @@ class DubboTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"dubbo", "tri"})
+    void aProviderDoesNotCountAsTheApplicationsOwnWork(String protocol) {
+        assertThat(shop.refer(stock.url(protocol)).add("remote")).isEqualTo("true");
+    }
+
+    @ParameterizedTest
     @CsvSource({"dubbo, deadlock, true", "tri, deadlock, true", "dubbo, version, true", "dubbo, wrapped, false"})
     void onlyAConflictIsTransient(String protocol, String request, boolean expected) {
         Stock remote = shop.refer(stock.url(protocol));

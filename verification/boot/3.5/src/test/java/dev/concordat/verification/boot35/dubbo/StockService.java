@@ -3,6 +3,7 @@ package dev.concordat.verification.boot35.dubbo;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.GlobalTransactionContext;
+import dev.concordat.participant.internal.transaction.context.RemoteCaller;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.apache.dubbo.common.stream.StreamObserver;
@@ -47,6 +48,9 @@ public class StockService implements Stock {
                 return local.execute(status -> jdbc.sql("select count(*) from items")
                         .query(String.class)
                         .single());
+            }
+            case "remote" -> {
+                return String.valueOf(RemoteCaller.isPresent());
             }
             case "logged-id" -> {
                 return String.valueOf(MDC.get("globalTransactionId"));
