@@ -34,6 +34,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.security.Principal;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.Arrays;
@@ -842,8 +843,12 @@ abstract class IdempotencyCases {
     private int payInRequestOf(String name) {
         MockHttpServletRequest http = new MockHttpServletRequest();
         http.setUserPrincipal(name.isEmpty() ? null : () -> name);
+        return payIn(new ServletRequestAttributes(http));
+    }
+
+    private int payIn(ServletRequestAttributes attributes) {
         var previous = RequestContextHolder.getRequestAttributes();
-        RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(http));
+        RequestContextHolder.setRequestAttributes(attributes);
         try {
             return pay().run();
         } finally {
@@ -855,6 +860,21 @@ abstract class IdempotencyCases {
     void keyBelongsToTheUserOfAServletRequest() {
         assertThat(Stream.of("ada", "bob", "", "ada", "bob", "").map(this::payInRequestOf))
                 .containsExactly(1, 2, 3, 1, 2, 3);
+    }
+
+    @Test
+    void requestWhoseUserCannotBeReadGetsNoResultUntilItHasEnded() {
+        payAs("ada");
+        ServletRequestAttributes unreadable = new ServletRequestAttributes(new MockHttpServletRequest() {
+            @Override
+            public Principal getUserPrincipal() {
+                throw new IllegalStateException("no user");
+            }
+        });
+
+        assertThatThrownBy(() -> payIn(unreadable)).hasMessage("no user");
+        unreadable.requestCompleted();
+        assertThat(payIn(unreadable)).isOne();
     }
 
     @Test

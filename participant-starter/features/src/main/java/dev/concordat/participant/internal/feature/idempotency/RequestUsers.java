@@ -33,7 +33,7 @@ public final class RequestUsers implements Users {
     private static Optional<User> ofRequest() {
         RequestAttributes attributes = RequestContextHolder.getRequestAttributes();
         Object request = attributes == null ? null : attributes.resolveReference(RequestAttributes.REFERENCE_REQUEST);
-        if (request == null) {
+        if (attributes == null || request == null) {
             return Optional.empty();
         }
         try {
@@ -41,9 +41,21 @@ public final class RequestUsers implements Users {
                     .filter(type -> type.getName().equals("jakarta.servlet.http.HttpServletRequest"))
                     .findAny()
                     .map(type -> userOf(type, request));
-        } catch (IllegalStateException recycled) {
-            // The call outlives the request that started it.
-            return Optional.empty();
+        } catch (RuntimeException failure) {
+            if (hasEnded(attributes)) {
+                return Optional.empty();
+            }
+            throw failure;
+        }
+    }
+
+    /** A task may outlive the request that started it, and each container has its own exception for a recycled request. */
+    private static boolean hasEnded(RequestAttributes attributes) {
+        try {
+            attributes.getAttributeNames(RequestAttributes.SCOPE_REQUEST);
+            return false;
+        } catch (RuntimeException ended) {
+            return true;
         }
     }
 
