@@ -104,7 +104,8 @@ abstract class ConflictsContract {
         if (request.path().endsWith("/commit") && response.status() == 200) {
             service.bean(ResourceRegistry.class).inDoubt().stream()
                     .map(open -> open.branch())
-                    .filter(branch -> request.path().contains(branch.transaction().value()))
+                    .filter(branch ->
+                            request.path().contains(branch.transaction().value()))
                     .forEach(branch -> service.bean(PhaseTwo.class).executeNow(Order.COMMIT, branch));
         }
         return response;
@@ -274,8 +275,8 @@ abstract class ConflictsContract {
             reads.incrementAndGet();
             await().pollInSameThread().pollDelay(Duration.ZERO).until(() -> reads.get() >= buyers);
         };
-        Callable<Object> buy = Executors.callable(() ->
-                methods.retrying(() -> callAndCheck(handler, status, () -> methods.local(sale(library, awaitOtherReads)))));
+        Callable<Object> buy = Executors.callable(() -> methods.retrying(
+                () -> callAndCheck(handler, status, () -> methods.local(sale(library, awaitOtherReads)))));
 
         try (ExecutorService threads = Executors.newFixedThreadPool(buyers)) {
             for (Future<Object> purchase : threads.invokeAll(Collections.nCopies(buyers, buy))) {

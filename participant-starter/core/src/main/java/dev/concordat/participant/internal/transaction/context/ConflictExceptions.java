@@ -25,7 +25,9 @@ public final class ConflictExceptions {
     public static Optional<Conflict> find(@Nullable Throwable thrown) {
         return Causes.of(thrown).stream().anyMatch(ConflictExceptions::isVersionCheck)
                 ? Optional.of(Conflict.VERSION)
-                : Causes.find(thrown, ConcurrencyFailureException.class).findAny().map(any -> Conflict.OTHER);
+                : Causes.find(thrown, ConcurrencyFailureException.class)
+                        .findAny()
+                        .map(any -> Conflict.OTHER);
     }
 
     private static boolean isVersionCheck(Throwable thrown) {

@@ -199,8 +199,8 @@ final class StatementInterceptor {
         LocalBranch current = transaction.branch();
         if (current == null) {
             SqlConflicts.find(e)
-                    .ifPresent(conflict ->
-                            BranchScope.current().ifPresent(scope -> scope.conflicts().record(conflict, e)));
+                    .ifPresent(conflict -> BranchScope.current()
+                            .ifPresent(scope -> scope.conflicts().record(conflict, e)));
             return unenlisted.onStatementFailure(e);
         }
         if (current instanceof HeldWork work) {

@@ -206,7 +206,7 @@ final class Execution {
         }
         List<TableRead> tables = new ArrayList<>(query.tables());
         tables.removeIf(read -> !isGuarded(read.table()));
-        return tables;
+        return List.copyOf(tables);
     }
 
     /** This costs a round trip, so it is only for global transactions. It precedes the read, or a commit in between would be missed. */
