@@ -10,9 +10,6 @@ import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Propagation;
-import dev.concordat.participant.internal.transaction.branch.Order;
-import dev.concordat.participant.internal.transaction.resource.PhaseTwo;
-import dev.concordat.participant.internal.transaction.resource.ResourceRegistry;
 import dev.concordat.participant.retry.TransientFailures;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
@@ -26,7 +23,6 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -57,6 +53,7 @@ import org.springframework.web.client.HttpClientErrorException;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestClientResponseException;
 import org.springframework.web.reactive.function.client.WebClient;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Tests {@link TransientFailures} with the conflicts and deadlocks of a database. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -102,11 +99,12 @@ abstract class ConflictsContract {
     private StubCoordinator.Response decide(StubCoordinator.Request request) {
         StubCoordinator.Response response = new VotingRounds(Map.of("stock", service)).apply(request);
         if (request.path().endsWith("/commit") && response.status() == 200) {
-            service.bean(ResourceRegistry.class).inDoubt().stream()
-                    .map(open -> open.branch())
-                    .filter(branch ->
-                            request.path().contains(branch.transaction().value()))
-                    .forEach(branch -> service.bean(PhaseTwo.class).executeNow(Order.COMMIT, branch));
+            String transaction = request.path().split("/", -1)[3];
+            JsonMapper.shared()
+                    .readTree(request.body())
+                    .path("branches")
+                    .forEach(branch -> service.client()
+                            .order("commit", transaction, branch.path("branch").asString()));
         }
         return response;
     }
@@ -275,8 +273,8 @@ abstract class ConflictsContract {
             reads.incrementAndGet();
             await().pollInSameThread().pollDelay(Duration.ZERO).until(() -> reads.get() >= buyers);
         };
-        Callable<Object> buy = Executors.callable(() -> methods.retrying(
-                () -> callAndCheck(handler, status, () -> methods.local(sale(library, awaitOtherReads)))));
+        Callable<Object> buy = Executors.callable(GlobalTransactionContext.outside(() -> methods.retrying(
+                () -> callAndCheck(handler, status, () -> methods.local(sale(library, awaitOtherReads))))));
 
         try (ExecutorService threads = Executors.newFixedThreadPool(buyers)) {
             for (Future<Object> purchase : threads.invokeAll(Collections.nCopies(buyers, buy))) {
@@ -423,16 +421,14 @@ abstract class ConflictsContract {
             JdbcTemplate rival = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
             protect(rival);
             rival.update(SELL + 2);
-            CompletableFuture<Integer> survivor = new CompletableFuture<>();
-            try {
+            // Closing it waits for the survivor, if that has started.
+            try (ExecutorService survivor = Executors.newVirtualThreadPerTaskExecutor()) {
                 inLocalTransaction(TransactionDefinition.ISOLATION_DEFAULT, () -> {
                     jdbc.update(SELL + 1);
-                    var unused = survivor.completeAsync(() -> rival.update(SELL + 1), Thread::startVirtualThread);
+                    survivor.execute(() -> rival.update(SELL + 1));
                     await().until(() -> !service.query(waits()).isEmpty());
                     jdbc.update(SELL + 2);
                 });
-            } finally {
-                survivor.join();
             }
         } catch (SQLException e) {
             throw new IllegalStateException(e);
